@@ -34,6 +34,7 @@ final class RocksDbOptions implements AutoCloseable {
     private static final long KEY_FILE_BYTES = 16L << 20;
 
     private static final long SMALL_ENGINE_BYTES = 48L << 20;
+    private static final long FOUR_SHARDS_BYTES_MIN = 256L << 20;
     private static final int OPEN_FILES_MAX = 256;
     private static final long WRITE_BUFFER_BYTES_MAX = 128L << 20;
 
@@ -67,14 +68,13 @@ final class RocksDbOptions implements AutoCloseable {
     }
 
     /**
-     * A compaction holds many copies of a long key outside the cache, however small the engine is.
-     * A small engine leaves half of its memory for those. Its shards keep their size, so that the
-     * index of such keys still fits into one.
+     * The cache leaves a quarter of the memory for compactions, blocks that are being read, and the
+     * gaps between its own. A compaction holds many copies of a long key, however small the engine
+     * is, so a small one leaves half. A shard must be large enough for the index of such keys.
      */
     private static Cache newCache(long memoryBytes) {
-        return memoryBytes < SMALL_ENGINE_BYTES
-                ? new LRUCache(memoryBytes / 2, 1, false, 0.5)
-                : new LRUCache(memoryBytes, 2, false, 0.5);
+        long bytes = memoryBytes < SMALL_ENGINE_BYTES ? memoryBytes / 2 : memoryBytes / 4 * 3;
+        return new LRUCache(bytes, memoryBytes < FOUR_SHARDS_BYTES_MIN ? 1 : 2, false, 0.5);
     }
 
     /** The most that one flush writes. */

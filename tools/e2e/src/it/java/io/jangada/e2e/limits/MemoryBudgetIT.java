@@ -19,8 +19,17 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpClient.Version;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,6 +102,48 @@ final class MemoryBudgetIT {
         assertThat(heapMib(member)).isEqualTo(200);
         assertThat(wasReplaced(member)).isFalse();
         assertThat(count()).isGreaterThanOrEqualTo(250);
+    }
+
+    /** The heap is resident from the start, so all growth is the engine's and the JVM's. */
+    @ParameterizedTest
+    @ValueSource(ints = {32 << 10, 1 << 20})
+    void engineKeepsToItsShareDuringLargeResponses(int valueBytes) throws Exception {
+        TestProcess member = ready(start(0, 1, "-XX:+AlwaysPreTouch"));
+        long startBytes = peakResidentBytes(member);
+        byte[] value = new byte[valueBytes];
+        Random random = new Random(2);
+        for (long stored = 0; stored < 240 * MIB; ) {
+            List<Operation> puts = new ArrayList<>();
+            for (; puts.size() < Math.min(100, MIB / valueBytes); stored += valueBytes) {
+                random.nextBytes(value);
+                ByteString key = ByteString.copyFromUtf8("k" + stored);
+                puts.add(Operation.Put.of(key, ByteString.copyFrom(value)));
+            }
+            client.txn(Operation.Txn.when().then(puts.toArray(Operation[]::new)));
+        }
+
+        assertThat(responseBytes("range", "")).isGreaterThan(240 * MIB);
+        assertThat(responseBytes("range", ",\"sort_target\":\"VALUE\"")).isGreaterThan(240 * MIB);
+        assertThat(responseBytes("deleterange", ",\"prev_kv\":true")).isGreaterThan(240 * MIB);
+
+        long engineBytes = 88 * MIB;
+        long codeAndBuffersBytes = 24 * MIB;
+        assertThat(peakResidentBytes(member) - startBytes)
+                .isLessThan(engineBytes + codeAndBuffersBytes);
+        assertThat(peakResidentBytes(member)).isLessThan(512 * MIB);
+    }
+
+    /** Sends a JSON request for all keys, and discards the response as it arrives. */
+    private long responseBytes(String method, String options) throws Exception {
+        String body = "{\"key\":\"AA==\",\"range_end\":\"AA==\"" + options + "}";
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create("http://" + endpoint(0) + "/v3/kv/" + method))
+                        .POST(HttpRequest.BodyPublishers.ofString(body))
+                        .build();
+        try (HttpClient http = HttpClient.newBuilder().version(Version.HTTP_1_1).build();
+                InputStream in = http.send(request, BodyHandlers.ofInputStream()).body()) {
+            return in.transferTo(OutputStream.nullOutputStream());
+        }
     }
 
     @Test
