@@ -59,6 +59,19 @@ public final class Reservation implements AutoCloseable {
         return client.account().resize(this, quota.kind, newBytes, onGranted);
     }
 
+    /**
+     * Like {@link #tryResize}, for memory that only saves time. It gets none that others may soon
+     * need: at most a third of its kind may then be in use. A refusal disturbs no other holder.
+     */
+    public boolean tryResizeSpare(long newBytes) {
+        MemoryAccount account = client.account();
+        MemoryKind kind = quota.kind;
+        long used = account.usedBytes(kind);
+        return used - bytes + newBytes <= (used + account.freeBytes(kind)) / 3
+                && account.waiterCount(kind) == 0
+                && tryResize(newBytes);
+    }
+
     /** Returns false if the reservation does not wait, for instance because it was just granted. */
     public boolean cancelWait() {
         return client.account().cancelWait(this);

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Writes a {@link StreamedMessage} under backpressure: it encodes pieces on the message's executor,
- * and writes them on the event loop. Unless the message has a {@link PieceWindow}, it encodes the
+ * and writes them on the event loop. Unless the message has a {@link PieceMemory}, it encodes the
  * next piece only when the socket has taken the last.
  */
 public final class PieceWriter {
@@ -32,17 +32,21 @@ public final class PieceWriter {
     /** How often a message that can reload its element checks whether others need the memory. */
     private static final long CHECK_INTERVAL_MILLIS = 50;
 
+    /**
+     * Held while a message encodes without memory for its element. The heap's headroom so holds at
+     * most one such element, and no response that has begun waits for a slow client of another.
+     */
+    static final Object RELOADING = new Object();
+
     private enum State {
         /** Only the socket has work, if any. */
         IDLE,
-        RESERVING,
         ENCODING,
         FINISHED
     }
 
     private final StreamedMessage message;
-    private final @Nullable ElementMemory elementMemory;
-    private final @Nullable PieceWindow window;
+    private final @Nullable PieceMemory memory;
     private final ByteBufAllocator allocator;
     private final ScheduledExecutorService loop;
     private final Sink sink;
@@ -72,8 +76,7 @@ public final class PieceWriter {
             ScheduledExecutorService loop,
             Sink sink) {
         this.message = message;
-        this.elementMemory = message.elementMemory();
-        this.window = message.window();
+        this.memory = message.newMemory();
         this.encoder = encoder;
         this.allocator = allocator;
         this.loop = loop;
@@ -132,7 +135,7 @@ public final class PieceWriter {
                                 deadline.atNanos() - System.nanoTime(),
                                 TimeUnit.NANOSECONDS);
             }
-            if (elementMemory != null) {
+            if (memory != null && memory.canDropElement()) {
                 checks =
                         loop.scheduleWithFixedDelay(
                                 this::check,
@@ -149,13 +152,11 @@ public final class PieceWriter {
         if (state == State.IDLE) {
             clientLags = true;
             unloadIfContended();
-        } else if (state == State.RESERVING && message.isClosed()) {
-            finish(whenClosed);
         }
     }
 
     private void unloadIfContended() {
-        if (elementMemory != null && elementMemory.releaseIfContended()) {
+        if (memory != null && memory.releaseElementIfContended()) {
             encoder.unload();
         }
     }
@@ -165,45 +166,40 @@ public final class PieceWriter {
         if (state != State.IDLE) {
             return;
         }
-        if (window != null) {
-            window.shrinkTo(unsentPieces);
+        if (outcome == null && message.isClosed()) {
+            outcome = whenClosed;
         }
-        if (outcome != null) {
-            if (unsentPieces == 0) {
-                finish(outcome);
-            }
-        } else if (elementMemory != null && elementMemory.isReleased()) {
-            if (unsentPieces == 0) {
-                state = State.RESERVING;
-                elementMemory.reserve(() -> loop.execute(() -> startEncoding(1)));
-            }
-        } else if (window != null && window.tryOpen(unsentPieces)) {
-            startEncoding(window.pieces() - unsentPieces);
+        if (outcome == null) {
+            startEncoding();
         } else if (unsentPieces == 0) {
-            startEncoding(1);
+            finish(outcome);
+        } else if (memory != null) {
+            memory.shrinkTo(unsentPieces);
         }
     }
 
-    private void startEncoding(int pieces) {
-        if (state == State.FINISHED) {
+    private void startEncoding() {
+        int pieces = memory != null ? memory.reservePieces(unsentPieces) : 1 - unsentPieces;
+        if (pieces == 0) {
+            return;
+        } else if (!message.tryBeginEncoding()) {
+            advance();
             return;
         }
-        if (message.tryBeginEncoding()) {
-            state = State.ENCODING;
-            message.executor().execute(() -> encode(pieces));
-        } else {
-            state = State.IDLE;
-            outcome = whenClosed;
-            advance();
+        if (memory != null) {
+            memory.askForElement(clientLags);
         }
+        boolean reloads = memory != null && !memory.coversElement();
+        state = State.ENCODING;
+        message.executor().execute(() -> encode(pieces, reloads));
     }
 
     /** Runs on the message's executor. */
-    private void encode(int pieces) {
+    private void encode(int pieces, boolean reloads) {
         Status end = null;
         try {
             for (int i = 0; i < pieces && end == null && !message.isClosed(); i++) {
-                end = encodePiece() ? Status.OK : null;
+                end = (reloads ? reloadAndEncodePiece() : encodePiece()) ? Status.OK : null;
             }
         } catch (RuntimeException | OutOfMemoryError fault) {
             end = message.statusOf(fault);
@@ -215,6 +211,14 @@ public final class PieceWriter {
         }
         Status status = end;
         loop.execute(() -> onEncoded(status));
+    }
+
+    private boolean reloadAndEncodePiece() {
+        synchronized (RELOADING) {
+            boolean last = encodePiece();
+            encoder.unload();
+            return last;
+        }
     }
 
     /** Passes the next piece to the event loop, and returns whether it is the last. */
@@ -269,9 +273,6 @@ public final class PieceWriter {
     }
 
     private void finish(Status status) {
-        if (state == State.RESERVING && elementMemory != null) {
-            elementMemory.cancelWait();
-        }
         state = State.FINISHED;
         if (checks != null) {
             checks.cancel(false);
@@ -279,8 +280,8 @@ public final class PieceWriter {
         if (timer != null) {
             timer.cancel(false);
         }
-        if (window != null) {
-            window.shrinkTo(0);
+        if (memory != null) {
+            memory.finish();
         }
         message.close();
         result.complete(status);

@@ -32,8 +32,7 @@ public final class StreamedMessage implements AutoCloseable {
     private final Runnable release;
 
     private volatile @Nullable Deadline deadline;
-    private volatile @Nullable ElementMemory elementMemory;
-    private volatile @Nullable PieceWindow window;
+    private volatile @Nullable CallMemory payer;
 
     // Guarded by this.
     private boolean encoding;
@@ -68,22 +67,12 @@ public final class StreamedMessage implements AutoCloseable {
     }
 
     /**
-     * Lets the message drop a large element while it waits for its client, and load it again. When
-     * the message is sent, the response of {@code call} must have reserved {@link #workingBytes},
-     * and only the message may resize it from then on.
+     * Lets the message use more memory while that is plentiful, and less while it is short; see
+     * {@link PieceMemory}. It is for the only message of {@code call}, whose response must have
+     * reserved {@link #workingBytes} when the message is sent. An element may be loaded repeatedly.
      */
-    public void allowReloading(CallMemory call) {
-        if (ElementMemory.isWorthReleasing(layout)) {
-            elementMemory = new ElementMemory(call, layout);
-        }
-    }
-
-    /**
-     * Lets the message encode several pieces ahead of the socket while memory is plentiful. It is
-     * for the only message of {@code call}, which pays for them.
-     */
-    public void allowEncodingAhead(CallMemory call) {
-        window = new PieceWindow(call, layout);
+    public void adaptTo(CallMemory call) {
+        payer = call;
     }
 
     /** Sends this message as the next response of a call whose responses have the layout's type. */
@@ -136,12 +125,9 @@ public final class StreamedMessage implements AutoCloseable {
         return deadline;
     }
 
-    @Nullable ElementMemory elementMemory() {
-        return elementMemory;
-    }
-
-    @Nullable PieceWindow window() {
-        return window;
+    @Nullable PieceMemory newMemory() {
+        CallMemory call = payer;
+        return call == null ? null : new PieceMemory(call, layout);
     }
 
     synchronized boolean isClosed() {

@@ -105,24 +105,41 @@ final class ElementReloadingTest {
     }
 
     @Test
-    void begunResponsePassesNewOnesAndOutwaitsTheirLimit() {
-        call.slot().setTimeout(0);
+    void begunResponseFinishesWhileOthersKeepItsMemory() {
         CompletableFuture<Status> result = startAndLoseMemory();
         Reservation newcomer = account.newClient().newReservation(MemoryKind.RESPONSES);
-        assertThat(newcomer.resizeOrWait(1 << 20, () -> {})).isFalse();
+        assertThat(newcomer.resizeOrWait(2 << 20, () -> {})).isFalse();
+        readToEnd(result);
+        assertThat(call.bytes()).isLessThan(320 << 10);
+    }
+
+    @Test
+    void promptClientGetsItsElementBackBeforeNewResponses() {
+        CompletableFuture<Status> result = startAndLoseMemory();
+        Reservation newcomer = account.newClient().newReservation(MemoryKind.RESPONSES);
+        assertThat(newcomer.resizeOrWait(4 << 20, () -> {})).isFalse();
+        takeAtOnce(2);
+        long workingBytes = StreamedMessage.workingBytes(message.layout());
         other.forceResize(
                 account.attainableBytes(MemoryKind.RESPONSES)
-                        - StreamedMessage.workingBytes(message.layout()));
+                        - account.bytesMax(MemoryKind.RESPONSES) / 2
+                        - workingBytes);
         assertThat(newcomer.bytes()).isZero();
-        newcomer.close();
-        readToEnd(result);
+        assertThat(call.bytes()).isEqualTo(workingBytes);
+
+        int loadsBefore = loads;
+        takeAtOnce(20);
+        assertThat(result).isCompletedWithValue(Status.OK);
+        assertThat(loads - loadsBefore).isEqualTo(WHOLE.getKvsCount());
     }
 
     @Test
     void closingTheMessageEndsItsWait() {
         CompletableFuture<Status> result = startAndLoseMemory();
+        takeAtOnce(2);
+        assertThat(account.waiterCount(MemoryKind.RESPONSES)).isOne();
         message.close();
-        passTime();
+        takeAtOnce(1);
         assertThat(result).isCompletedWithValue(Status.CANCELLED);
         assertThat(account.waiterCount(MemoryKind.RESPONSES)).isZero();
         assertThat(channel.runScheduledPendingTasks()).as("the next timer").isEqualTo(-1);
@@ -134,16 +151,24 @@ final class ElementReloadingTest {
                 .isFalse();
         passTime();
         assertThat(other.bytes()).isPositive();
-        pendingWrite.complete(true);
-        passTime();
-        assertThat(loads).as("no load without memory").isOne();
         return result;
     }
 
+    private void takeAtOnce(int pieces) {
+        for (int i = 0; i < pieces; i++) {
+            pendingWrite.complete(true);
+            channel.runPendingTasks();
+        }
+    }
+
+    /** Other responses hold so much that this one encodes no piece ahead. */
     private CompletableFuture<Status> start(boolean json) {
+        account.newClient()
+                .newReservation(MemoryKind.RESPONSES)
+                .forceResize(account.bytesMax(MemoryKind.RESPONSES) / 2);
         channel.freezeTime();
         call.response().forceResize(StreamedMessage.workingBytes(message.layout()));
-        message.allowReloading(call);
+        message.adaptTo(call);
         PieceWriter.Sink sink =
                 (piece, _, _) -> {
                     received.writeBytes(ByteBufUtil.getBytes(piece));
@@ -182,6 +207,11 @@ final class ElementReloadingTest {
 
     private MessagePart load(int index) {
         loads++;
+        assertThat(
+                        call.response().bytes() >= StreamedMessage.workingBytes(message.layout())
+                                || Thread.holdsLock(PieceWriter.RELOADING))
+                .as("only one element at a time is loaded without memory")
+                .isTrue();
         return new MessagePart() {
             @Override
             public long bytes() {

@@ -62,7 +62,7 @@ final class PieceWriterTest {
     void encodesAWindowAheadAndPaysForIt() {
         CompletableFuture<Status> result = start(message(_ -> ELEMENT));
         runAll();
-        assertThat(unsent).hasSize(PieceWindow.PIECES_MAX);
+        assertThat(unsent).hasSize(PieceMemory.PIECES_MAX);
 
         sendAll();
 
@@ -77,7 +77,7 @@ final class PieceWriterTest {
         runAll();
         other.forceResize(account.freeBytes(MemoryKind.RESPONSES) / 2);
 
-        for (int i = 0; i < 2 * PieceWindow.PIECES_MAX; i++) {
+        for (int i = 0; i < 2 * PieceMemory.PIECES_MAX; i++) {
             sendOne();
         }
 
@@ -138,7 +138,7 @@ final class PieceWriterTest {
 
         assertThat(result).isCompletedWithValue(Status.CANCELLED);
         assertThat(sentBytes)
-                .isEqualTo((long) PieceWindow.PIECES_MAX * StreamedMessage.PIECE_BYTES);
+                .isEqualTo((long) PieceMemory.PIECES_MAX * StreamedMessage.PIECE_BYTES);
         assertNothingIsHeld();
     }
 
@@ -163,7 +163,7 @@ final class PieceWriterTest {
 
     private CompletableFuture<Status> start(StreamedMessage message) {
         call.response().forceResize(StreamedMessage.workingBytes(layout));
-        message.allowEncodingAhead(call);
+        message.adaptTo(call);
         PieceWriter.Sink socket =
                 (piece, _, _) -> {
                     Write write = new Write(piece, new CompletableFuture<>());

@@ -262,7 +262,7 @@ final class StreamedMessageTest {
         @Override
         public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
             StreamedMessage message = streamed(addPairs(new MessageLayout(), request));
-            message.allowEncodingAhead(CallContext.current().memory());
+            message.adaptTo(CallContext.current().memory());
             message.sendTo(out);
             out.onCompleted();
         }

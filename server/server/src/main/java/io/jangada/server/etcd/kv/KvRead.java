@@ -7,6 +7,7 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Compare;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
@@ -17,6 +18,7 @@ import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.LinearizableRead;
+import io.jangada.server.etcd.rpc.PreparedResponse;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
@@ -39,9 +41,6 @@ final class KvRead extends LinearizableRead {
 
     /** What a result on disk keeps of each pair; see {@link StoredPairs}. */
     private static final int INDEX_BYTES_PER_KEY = 16;
-
-    /** A list keeps its keys while all responses take at most this fraction of their memory. */
-    private static final int KEPT_KEYS_DIVISOR = 3;
 
     private final StreamObserver<Object> out;
     private Operation operation;
@@ -144,19 +143,9 @@ final class KvRead extends LinearizableRead {
         }
         try (Reservation keys = call.memory().client().newReservation(MemoryKind.RESPONSES)) {
             keys.forceResize(ResultSizeLimits.UNRESERVED_KEYS * INDEX_BYTES_PER_KEY);
-            return execute(store, budget.keepKeysWhile(bytes -> tryGrow(keys, bytes)), mayBlock);
+            budget.keepKeysWhile(bytes -> bytes <= keys.bytes() || keys.tryResizeSpare(bytes));
+            return execute(store, budget, mayBlock);
         }
-    }
-
-    /** Kept keys only save time, so they get no memory that other responses may soon need. */
-    private boolean tryGrow(Reservation keys, long bytes) {
-        long growth = bytes - keys.bytes();
-        if (growth <= 0) {
-            return true;
-        }
-        long used = memory().usedBytes(MemoryKind.RESPONSES);
-        long room = used + memory().freeBytes(MemoryKind.RESPONSES);
-        return used + growth <= room / KEPT_KEYS_DIVISOR && keys.tryResize(bytes);
     }
 
     private @Nullable Result execute(Store store, ResultBudget budget, boolean mayBlock) {
@@ -202,20 +191,12 @@ final class KvRead extends LinearizableRead {
     }
 
     private void respondWithinBudget(Result.Answer result) {
-        KvResponder responder = new KvResponder(executor, call, out);
-        if (KvResponder.isWhole(result)) {
-            if (reservation().reserveOrReadAgain(responder.wholeBytes(result))) {
-                executor.replica().counters().recordResult(result);
-                responder.sendWhole(result);
-            }
-            return;
-        }
-        KvResponder.Streamed response = responder.prepareStreamed(result);
+        PreparedResponse response = KvResponder.prepare(executor, call, result);
         if (reservation().reserveOrReadAgain(response.bytes())) {
             executor.replica().counters().recordResult(result);
-            responder.sendStreamed(response.message());
+            response.send(call, out);
         } else {
-            response.message().close();
+            StreamedMessage.drop(response.message());
         }
     }
 

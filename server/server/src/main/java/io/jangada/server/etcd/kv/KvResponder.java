@@ -10,8 +10,8 @@ import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
 import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.server.etcd.rpc.HeaderField;
+import io.jangada.server.etcd.rpc.PreparedResponse;
 import io.jangada.server.etcd.rpc.RequestExecutor;
-import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.jangada.server.etcd.state.ResultSizeLimits;
@@ -19,41 +19,25 @@ import io.jangada.server.etcd.state.ResultSizeLimits;
 import java.util.concurrent.Executor;
 
 /**
- * Turns the result of one unary call into its response: a whole message if it is small, and
- * otherwise a streamed one. Used by one thread at a time.
+ * Turns the result of a unary call into its response: a whole message if it is small, and otherwise
+ * a streamed one.
  */
 final class KvResponder {
-    final CallContext call;
-    final RequestExecutor executor;
-    final StreamObserver<Object> out;
-
-    /** A response that is ready to be sent once {@code bytes} are reserved for it. */
-    record Streamed(StreamedMessage message, long bytes) {}
-
-    KvResponder(RequestExecutor executor, CallContext call, StreamObserver<Object> out) {
-        this.call = call;
-        this.executor = executor;
-        this.out = out;
-    }
+    private KvResponder() {}
 
     /** Returns whether the response to {@code result} is encoded at once. */
     static boolean isWhole(Result result) {
         return StoredPairs.bytesOf(result) <= ResultSizeLimits.INLINE_BYTES_MAX;
     }
 
-    /** Returns the memory to reserve for {@link #sendWhole}. */
-    long wholeBytes(Result result) {
-        return ResponseReservation.costOfWhole(call, ResultMemory.loadedBytes(result));
+    /** Returns the memory of a response that is encoded at once. */
+    static long wholeBytes(CallContext call, Result result) {
+        return PreparedResponse.costOfWhole(call, ResultMemory.loadedBytes(result));
     }
 
     /** Returns whether the call's own memory covers the response to {@code result}. */
     static boolean isShort(CallContext call, Result result) {
-        return ResponseReservation.costOfWhole(call, ResultMemory.loadedBytes(result))
-                <= CallMemory.INCLUDED_BYTES;
-    }
-
-    void sendWhole(Result.Answer result) {
-        send(executor, out, result);
+        return wholeBytes(call, result) <= CallMemory.INCLUDED_BYTES;
     }
 
     /** Ends a call with a response that is encoded at once, and whose memory is covered. */
@@ -75,19 +59,20 @@ final class KvResponder {
      *
      * @throws StatusRuntimeException if the response is too large for a protobuf message
      */
-    Streamed prepareStreamed(Result.Answer result) {
+    static PreparedResponse prepare(
+            RequestExecutor executor, CallContext call, Result.Answer result) {
         Runnable release = () -> StoredPairs.release(result);
         try {
             MessageLayout layout = ResultLayout.of(executor.headerField(result.revision()), result);
-            if (layout.bytes() > StreamedMessage.BYTES_MAX) {
+            if (isWhole(result)) {
+                return new PreparedResponse(layout, wholeBytes(call, result));
+            } else if (layout.bytes() > StreamedMessage.BYTES_MAX) {
                 throw messageTooLarge();
             }
-            StreamedMessage message =
-                    new StreamedMessage(
-                            layout, threadsFor(result), StoreReaders::statusOf, release);
-            message.allowReloading(call.memory());
-            message.allowEncodingAhead(call.memory());
-            return new Streamed(
+            Executor threads = threadsFor(executor, call, result);
+            var message = new StreamedMessage(layout, threads, StoreReaders::statusOf, release);
+            message.adaptTo(call.memory());
+            return new PreparedResponse(
                     message,
                     ResultMemory.heapBytes(result)
                             + ResultMemory.scanBytes(result)
@@ -110,7 +95,7 @@ final class KvResponder {
     }
 
     /** Returns the threads that read {@code result}. Its scans must not delay reads of one key. */
-    Executor threadsFor(Result result) {
+    static Executor threadsFor(RequestExecutor executor, CallContext call, Result result) {
         return ResultMemory.scanBytes(result) > 0
                 ? call.blockingExecutor()
                 : executor.readers().executor();
@@ -122,11 +107,5 @@ final class KvResponder {
                         "etcdserver: the response exceeds the 2 GiB of a protobuf message; read"
                                 + " fewer keys at a time, or use RangeStream")
                 .asRuntimeException();
-    }
-
-    void sendStreamed(StreamedMessage message) {
-        call.whenEnded(message::close);
-        message.sendTo(out);
-        out.onCompleted();
     }
 }

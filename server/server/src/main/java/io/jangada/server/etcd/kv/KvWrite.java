@@ -29,7 +29,7 @@ final class KvWrite extends Proposal {
         if (KvResponder.isShort(call, result)) {
             return result;
         }
-        large = new LargeWriteResult(new KvResponder(executor, call, out));
+        large = new LargeWriteResult(executor, call, out);
         return large.admit(result);
     }
 
@@ -43,9 +43,7 @@ final class KvWrite extends Proposal {
             KvResponder.send(executor, out, result);
         } else {
             LargeWriteResult sender =
-                    large != null
-                            ? large
-                            : new LargeWriteResult(new KvResponder(executor, call, out));
+                    large != null ? large : new LargeWriteResult(executor, call, out);
             call.runInContext(() -> sender.send(result));
         }
     }

@@ -2,13 +2,17 @@ package io.jangada.server.etcd.kv;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Result;
 import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.Store;
+import io.jangada.server.etcd.rpc.PreparedResponse;
+import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.ResultMemory;
@@ -24,7 +28,8 @@ final class LargeWriteResult {
     /** A result up to this size is covered by its call. */
     private static final long SHORT_RESULT_BYTES = CallMemory.INCLUDED_BYTES;
 
-    private final KvResponder responder;
+    private final RequestExecutor executor;
+    private final StreamObserver<Object> out;
     private final CallContext call;
     private final CallMemory memory;
 
@@ -36,9 +41,10 @@ final class LargeWriteResult {
 
     private long loadedResponseBytes;
 
-    LargeWriteResult(KvResponder responder) {
-        this.responder = responder;
-        this.call = responder.call;
+    LargeWriteResult(RequestExecutor executor, CallContext call, StreamObserver<Object> out) {
+        this.executor = executor;
+        this.call = call;
+        this.out = out;
         this.memory = call.memory();
         this.spareBytes = memory.requestBytes() / 2;
     }
@@ -50,7 +56,7 @@ final class LargeWriteResult {
         if (isShort(result)) {
             return result;
         }
-        Store store = responder.executor.replica().store();
+        Store store = executor.replica().store();
         long bytes = ResultMemory.heapBytes(result);
         if (isCovered(bytes)) {
             return result;
@@ -79,9 +85,9 @@ final class LargeWriteResult {
             kept.close();
             return DatabaseResultCodec.withoutResponse(result);
         }
-        call.whenEnded(() -> responder.executor.readers().executor().execute(kept::close));
+        call.whenEnded(() -> executor.readers().executor().execute(kept::close));
         unloaded = kept;
-        loadedResponseBytes = responder.wholeBytes(result) + bytes;
+        loadedResponseBytes = KvResponder.wholeBytes(call, result) + bytes;
         return kept.outline();
     }
 
@@ -93,7 +99,7 @@ final class LargeWriteResult {
         if (result == null) {
             reportWithoutResponse(kept.outline());
         } else {
-            responder.sendWhole(result);
+            KvResponder.send(executor, out, result);
         }
     }
 
@@ -104,26 +110,19 @@ final class LargeWriteResult {
     void send(Result.Answer result) {
         UnloadedResult kept = unloaded;
         if (kept != null) {
-            Runnable load =
-                    () -> StoreReaders.runHere(call, responder.out, () -> loadAndSend(kept));
+            Runnable load = () -> StoreReaders.runHere(call, out, () -> loadAndSend(kept));
             sendWhenReserved(
-                    result, loadedResponseBytes, () -> responder.threadsFor(result).execute(load));
+                    result, loadedResponseBytes, () -> executor.readers().executor().execute(load));
         } else if (!KvResponder.isWhole(result)) {
-            responder.threadsFor(result).execute(() -> stream(result));
+            KvResponder.threadsFor(executor, call, result).execute(() -> prepareAndSend(result));
         } else if (DatabaseResultCodec.isWithoutResponse(result)) {
             reportWithoutResponse(result);
+        } else if (KvResponder.isShort(call, result)
+                || (isShort(result)
+                        && memory.response().tryOverdraw(KvResponder.wholeBytes(call, result)))) {
+            KvResponder.send(executor, out, result);
         } else if (!call.hasEnded()) {
-            sendWhole(result);
-        }
-    }
-
-    private void sendWhole(Result.Answer result) {
-        long bytes = responder.wholeBytes(result);
-        if (bytes <= CallMemory.INCLUDED_BYTES
-                || (isShort(result) && memory.response().tryOverdraw(bytes))) {
-            responder.sendWhole(result);
-        } else {
-            sendWhenReserved(result, bytes, () -> responder.sendWhole(result));
+            prepareAndSend(result);
         }
     }
 
@@ -139,29 +138,28 @@ final class LargeWriteResult {
         }
     }
 
-    private void stream(Result.Answer result) {
-        KvResponder.Streamed response;
+    private void prepareAndSend(Result.Answer result) {
+        PreparedResponse response;
         try {
-            response = responder.prepareStreamed(result);
+            response = KvResponder.prepare(executor, call, result);
         } catch (StatusRuntimeException tooLarge) {
             reportWithoutResponse(result);
             return;
         } catch (RuntimeException | OutOfMemoryError fault) {
-            responder.out.onError(StoreReaders.statusOf(fault).asRuntimeException());
+            out.onError(StoreReaders.statusOf(fault).asRuntimeException());
             return;
         }
-        call.whenEnded(response.message()::close);
-        sendWhenReserved(
-                result, response.bytes(), () -> responder.sendStreamed(response.message()));
+        call.whenEnded(() -> StreamedMessage.drop(response.message()));
+        sendWhenReserved(result, response.bytes(), () -> response.send(call, out));
     }
 
     private void reportWithoutResponse(Result.Answer result) {
         SessionRequest session = SessionRequest.attachedTo(call);
         if (session != null) {
-            responder.out.onError(session.responseUnavailable(result));
+            out.onError(session.responseUnavailable(result));
             return;
         }
-        responder.executor.memory().reportShortage(MemoryKind.RESPONSES);
+        executor.memory().reportShortage(MemoryKind.RESPONSES);
         // Without the prefix "etcdserver: ", which clients take for a request that had no effect.
         // Without it, this reads like gRPC's own error for an oversized response.
         String text =
@@ -171,7 +169,7 @@ final class LargeWriteResult {
                         .formatted(
                                 result.revision(),
                                 WriteBudgets.SCANNED_KEYS_MAX,
-                                responder.executor.memory().advice());
-        responder.out.onError(Status.RESOURCE_EXHAUSTED.withDescription(text).asRuntimeException());
+                                executor.memory().advice());
+        out.onError(Status.RESOURCE_EXHAUSTED.withDescription(text).asRuntimeException());
     }
 }

@@ -1,9 +1,6 @@
 package io.jangada.server.etcd.lease;
 
-import com.google.protobuf.Message;
-
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.LeaseLeasesResponse;
 import io.jangada.api.etcdserverpb.LeaseStatus;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
@@ -15,23 +12,23 @@ import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
 import io.jangada.kv.store.Store;
-import io.jangada.server.etcd.rpc.ResponseMapper;
-import io.jangada.server.etcd.rpc.ResponseReservation;
+import io.jangada.server.etcd.rpc.PreparedResponse;
 import io.jangada.server.etcd.rpc.StoreReaders;
 
 import java.util.List;
 
 /**
- * Sends the two responses that grow with the data: a lease's keys, and all leases. A long one is
- * streamed. The methods may wait for the disk, and throw the error of their call. One instance
- * serves one attempt of a call.
+ * Prepares the two responses that grow with the data: a lease's keys, and all leases. A long one is
+ * streamed. The methods may wait for the disk, and throw the error of their call.
  */
-record LeaseListings(ResponseReservation reservation) {
-    /** The most leases in a response that is sent as one object. */
+final class LeaseListings {
+    /** The most leases in a response that is encoded at once. */
     private static final int WHOLE_LEASES_MAX = 1000;
 
-    /** The heap of one element of such a response, beyond its encoding. */
-    private static final int ELEMENT_BYTES = 128;
+    /** The heap of one key of such a response, beyond its bytes. */
+    private static final int KEY_BYTES = 128;
+
+    private LeaseListings() {}
 
     /** An element of the list of all leases. */
     private record LeaseField(long id) implements MessagePart {
@@ -55,58 +52,43 @@ record LeaseListings(ResponseReservation reservation) {
         }
     }
 
-    /** Sends {@code head} with the keys of its lease. */
-    void sendKeys(
-            Store store,
-            LeaseTimeToLiveResponse head,
-            StreamObserver<LeaseTimeToLiveResponse> out) {
-        long id = head.getID();
-        List<Key> keys = store.leasedKeys(id, Key.EMPTY, LeasedKeys.PAGE_BYTES);
+    /** Returns {@code head} with the keys of its lease. */
+    static PreparedResponse ofKeys(CallContext call, Store store, LeaseTimeToLiveResponse head) {
+        MessageLayout layout = new MessageLayout().addFields(head);
+        List<Key> keys = store.leasedKeys(head.getID(), Key.EMPTY, LeasedKeys.PAGE_BYTES);
         if (!LeasedKeys.fillsPage(keys)) {
-            LeaseTimeToLiveResponse.Builder response = head.toBuilder();
-            keys.forEach(key -> response.addKeys(ResponseMapper.bytes(key)));
-            sendWhole(response.build(), keys.size(), out);
-            return;
+            layout.addElements(keys.size(), i -> new LeasedKeys.KeyField(keys.get(i)));
+            return whole(call, layout, (long) KEY_BYTES * keys.size());
         }
-        LeasedKeys all = new LeasedKeys(store, id, keys.getFirst());
+        LeasedKeys all = new LeasedKeys(store, head.getID(), keys.getFirst());
         try {
-            MessageLayout layout = new MessageLayout().addFields(head);
             all.addTo(layout);
-            sendStreamed(layout, LeasedKeys.PAGE_BYTES, all::close);
+            return streamed(call, layout, LeasedKeys.PAGE_BYTES, all::close);
         } catch (RuntimeException | OutOfMemoryError failure) {
             all.close();
             throw failure;
         }
     }
 
-    /** Sends {@code head} with these leases. */
-    void sendLeases(long[] ids, LeaseLeasesResponse head, StreamObserver<LeaseLeasesResponse> out) {
-        if (ids.length <= WHOLE_LEASES_MAX) {
-            LeaseLeasesResponse.Builder response = head.toBuilder();
-            for (long id : ids) {
-                response.addLeases(LeaseStatus.newBuilder().setID(id));
-            }
-            sendWhole(response.build(), ids.length, out);
-            return;
-        }
+    /** Returns {@code head} with these leases. */
+    static PreparedResponse ofLeases(CallContext call, long[] ids, LeaseLeasesResponse head) {
         MessageLayout layout =
                 new MessageLayout()
                         .addFields(head)
                         .addElements(ids.length, i -> new LeaseField(ids[i]));
-        sendStreamed(layout, (long) Long.BYTES * ids.length, () -> {});
+        long heldBytes = (long) Long.BYTES * ids.length;
+        return ids.length <= WHOLE_LEASES_MAX
+                ? whole(call, layout, heldBytes)
+                : streamed(call, layout, heldBytes, () -> {});
     }
 
-    private <T extends Message> void sendWhole(T response, int elements, StreamObserver<T> out) {
-        long bytes =
-                ResponseReservation.costOfWhole(reservation.call(), response.getSerializedSize());
-        if (reservation.reserveOrReadAgain(bytes + (long) ELEMENT_BYTES * elements)) {
-            out.onNext(response);
-            out.onCompleted();
-        }
+    private static PreparedResponse whole(CallContext call, MessageLayout layout, long heldBytes) {
+        return new PreparedResponse(
+                layout, heldBytes + PreparedResponse.costOfWhole(call, layout.bytes()));
     }
 
-    private void sendStreamed(MessageLayout layout, long heldBytes, Runnable release) {
-        CallContext call = reservation.call();
+    private static PreparedResponse streamed(
+            CallContext call, MessageLayout layout, long heldBytes, Runnable release) {
         if (layout.bytes() > StreamedMessage.BYTES_MAX) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription(
@@ -114,15 +96,9 @@ record LeaseListings(ResponseReservation reservation) {
                                     + " message; ask without keys")
                     .asRuntimeException();
         }
-        if (!reservation.reserveOrReadAgain(heldBytes + StreamedMessage.workingBytes(layout))) {
-            release.run();
-            return;
-        }
-        StreamedMessage message =
+        return new PreparedResponse(
                 new StreamedMessage(
-                        layout, call.blockingExecutor(), StoreReaders::statusOf, release);
-        call.whenEnded(message::close);
-        message.sendTo(reservation.out());
-        reservation.out().onCompleted();
+                        layout, call.blockingExecutor(), StoreReaders::statusOf, release),
+                heldBytes + StreamedMessage.workingBytes(layout));
     }
 }

@@ -152,8 +152,8 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
             response.setTTL(seconds).setGrantedTTL(lease.ttl());
             if (request.getKeys()) {
                 Runnable again = () -> respondWithTimeToLive(call, request, seconds, out);
-                new LeaseListings(new ResponseReservation(call, out, again))
-                        .sendKeys(store, response.build(), out);
+                new ResponseReservation(call, out, again)
+                        .sendOrReadAgain(LeaseListings.ofKeys(call, store, response.build()));
                 return;
             }
         }
@@ -193,6 +193,6 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
                 LeaseLeasesResponse.newBuilder()
                         .setHeader(executor.header(store.revision()))
                         .build();
-        new LeaseListings(reservation).sendLeases(ids, head, out);
+        reservation.sendOrReadAgain(LeaseListings.ofLeases(call, ids, head));
     }
 }

@@ -38,7 +38,7 @@ final class LeasedKeys implements AutoCloseable {
                     LeaseTimeToLiveResponse.getDescriptor(),
                     LeaseTimeToLiveResponse.KEYS_FIELD_NUMBER);
 
-    private record KeyField(Key key) implements MessagePart {
+    record KeyField(Key key) implements MessagePart {
         @Override
         public long bytes() {
             return KEYS.sizeOfBytes(key.size());

@@ -538,11 +538,8 @@ public final class RequestExecutor {
         Runnable respond =
                 () -> {
                     T message = read.get();
-                    long bytes = ResponseReservation.costOfWhole(call, message.getSerializedSize());
-                    if (reservation.reserveOrReadAgain(bytes)) {
-                        out.onNext(message);
-                        out.onCompleted();
-                    }
+                    long bytes = PreparedResponse.costOfWhole(call, message.getSerializedSize());
+                    reservation.sendOrReadAgain(new PreparedResponse(message, bytes));
                 };
         if (cheap) {
             call.execute(() -> StoreReaders.runHere(call, out, respond));

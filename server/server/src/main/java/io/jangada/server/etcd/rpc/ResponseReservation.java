@@ -8,6 +8,7 @@ import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
+import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.node.internal.timing.Phase;
 
 /**
@@ -18,12 +19,13 @@ import io.jangada.node.internal.timing.Phase;
  * @param readAgain runs on the call's event loop, with the memory reserved
  */
 public record ResponseReservation(CallContext call, StreamObserver<?> out, Runnable readAgain) {
-    /** Both copies of a JSON response have base64. */
-    private static final int JSON_COPIES = 3;
-
-    /** Returns the memory of a response that is sent as a whole, from its size in protobuf. */
-    public static long costOfWhole(CallContext call, long messageBytes) {
-        return messageBytes * (call.isJson() ? JSON_COPIES : CallMemory.RESPONSE_COPIES);
+    /** Ends the call with {@code response} if there is room, and otherwise drops that. */
+    public void sendOrReadAgain(PreparedResponse response) {
+        if (reserveOrReadAgain(response.bytes())) {
+            response.send(call, out);
+        } else {
+            StreamedMessage.drop(response.message());
+        }
     }
 
     /** Returns false if the caller must drop its result, and leave the call to the next attempt. */
