@@ -115,8 +115,6 @@ public final class StoreReaders {
             try {
                 T result = read.get();
                 call.execute(() -> onRead.accept(result));
-            } catch (StatusRuntimeException rejected) {
-                call.execute(() -> onError.accept(rejected.getStatus()));
             } catch (RuntimeException | OutOfMemoryError fault) {
                 Status status = statusOf(fault);
                 call.execute(() -> onError.accept(status));
@@ -129,7 +127,9 @@ public final class StoreReaders {
      * reports itself, the client can read from another member.
      */
     public static Status statusOf(Throwable fault) {
-        if (fault instanceof EngineException) {
+        if (fault instanceof StatusRuntimeException rejected) {
+            return rejected.getStatus();
+        } else if (fault instanceof EngineException) {
             return Status.UNAVAILABLE.withDescription(
                     "etcdserver: this member cannot read its store; see its log");
         }

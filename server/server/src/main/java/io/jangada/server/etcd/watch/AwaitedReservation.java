@@ -53,6 +53,13 @@ final class AwaitedReservation {
         return reserved;
     }
 
+    /** See {@link Reservation#tryResizeSpare}. */
+    boolean tryReserveSpare(long bytes) {
+        boolean reserved = reservation().tryResizeSpare(bytes);
+        wantedBytes = reservation().bytes();
+        return reserved;
+    }
+
     /** Releases the bytes, or ends the wait. */
     void clear() {
         if (wantedBytes > 0) {

@@ -1,20 +1,33 @@
 package io.jangada.server.etcd.watch;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.memory.HeapCost;
+import io.jangada.frontend.memory.Reservation;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+
 /**
  * A watch response without its watch ID, encoded once and shared by all watchers that receive it.
- * Its content is immutable.
+ * Its content is immutable, and its memory counts once however many queues hold it.
  */
 final class EncodedWatchResponse {
     /** This object, its byte strings, their arrays and its charge. */
     private static final int OVERHEAD_BYTES = 192;
+
+    private static final ByteString FRAGMENT_FIELD =
+            WatchResponse.newBuilder().setFragment(true).build().toByteString();
 
     private final ByteString header;
     private final ByteString body;
@@ -22,7 +35,11 @@ final class EncodedWatchResponse {
 
     // Owned by the watch thread.
     boolean offered;
-    @Nullable SharedCharge charge;
+
+    /** The watch thread replaces it only while there is no holder. */
+    private volatile @Nullable Reservation charge;
+
+    private final AtomicInteger holders = new AtomicInteger();
 
     /**
      * @param header the encoded field that precedes the watch ID
@@ -66,6 +83,63 @@ final class EncodedWatchResponse {
 
     long heapBytes() {
         return OVERHEAD_BYTES + HeapCost.ofArray(bytes());
+    }
+
+    /** Takes over the memory for this response, and makes the caller its first holder. */
+    void charge(Reservation reservation) {
+        charge = reservation;
+        holders.set(1);
+    }
+
+    /** Adds a holder. Returns false if the response has no memory. */
+    boolean tryHold() {
+        return holders.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+    }
+
+    /** The last holder releases the memory. */
+    void drop() {
+        Reservation held = requireNonNull(charge);
+        if (holders.decrementAndGet() == 0) {
+            held.close();
+        }
+    }
+
+    /** Only a holder may ask. */
+    boolean isContended() {
+        return requireNonNull(charge).isContended();
+    }
+
+    /**
+     * Cuts a response with only events into fragments, which share its bytes. Each is smaller than
+     * {@code bytesMax}, unless it has only one event.
+     */
+    List<EncodedWatchResponse> fragments(long bytesMax) {
+        long room = bytesMax - header.size() - FRAGMENT_FIELD.size();
+        List<EncodedWatchResponse> fragments = new ArrayList<>();
+        CodedInputStream in = body.newCodedInput();
+        int start = 0;
+        int count = 0;
+        for (int i = 0; i < events; i++, count++) {
+            int position = in.getTotalBytesRead();
+            if (skipField(in) - start >= room && count > 0) {
+                ByteString part = FRAGMENT_FIELD.concat(body.substring(start, position));
+                fragments.add(new EncodedWatchResponse(header, part, count));
+                start = position;
+                count = 0;
+            }
+        }
+        fragments.add(new EncodedWatchResponse(header, body.substring(start), count));
+        return fragments;
+    }
+
+    /** Returns the position after the field. */
+    private static int skipField(CodedInputStream in) {
+        try {
+            in.skipField(in.readTag());
+            return in.getTotalBytesRead();
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("this member encoded a malformed event", impossible);
+        }
     }
 
     /** Decodes the response, which has no watch ID. */

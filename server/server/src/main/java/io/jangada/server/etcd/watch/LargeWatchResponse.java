@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.watch;
 
+import io.grpc.Status;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.streaming.StreamedMessage;
@@ -135,6 +136,9 @@ final class LargeWatchResponse implements AutoCloseable {
     private <T extends @Nullable Object> T read(Supplier<T> work) {
         reading.lock();
         try {
+            if (closed) {
+                throw Status.CANCELLED.asRuntimeException();
+            }
             return work.get();
         } finally {
             reading.unlock();
@@ -142,10 +146,6 @@ final class LargeWatchResponse implements AutoCloseable {
                 close();
             }
         }
-    }
-
-    boolean isClosed() {
-        return closed;
     }
 
     /** Releases the pin, after the read that is in progress. Later reads throw. Idempotent. */

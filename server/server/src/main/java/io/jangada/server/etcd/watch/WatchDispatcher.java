@@ -19,7 +19,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -72,7 +71,6 @@ public final class WatchDispatcher implements AutoCloseable {
     private final LongAdder streamCount = new LongAdder();
     private final LongSupplier authRevision;
 
-    private final AtomicLong sendBufferBytes = new AtomicLong();
     private final LongAdder eventsWaiting = new LongAdder();
     private final LongAdder eventsSent = new LongAdder();
 
@@ -242,11 +240,6 @@ public final class WatchDispatcher implements AutoCloseable {
      */
     void scheduleFlush(WatchStream stream) {
         streamsToFlush.add(stream);
-    }
-
-    /** The direct memory of all long gRPC writes that wait for their sockets. */
-    AtomicLong sendBufferBytes() {
-        return sendBufferBytes;
     }
 
     /** Runs {@code action} on the watch thread, after all earlier requests to {@link #watches}. */

@@ -33,12 +33,14 @@ record WatchResponseBatch(List<? extends AddressedResponse> responses, int bytes
 
         /** Returns the size of the encoded message. */
         default int bytes() {
-            return encode().bytes() + (id() == 0 ? 0 : idBytes(id()));
+            return encode().bytes() + idBytes(id());
         }
     }
 
-    private static int idBytes(long id) {
-        return CodedOutputStream.computeInt64Size(WatchResponse.WATCH_ID_FIELD_NUMBER, id);
+    static int idBytes(long id) {
+        return id == 0
+                ? 0
+                : CodedOutputStream.computeInt64Size(WatchResponse.WATCH_ID_FIELD_NUMBER, id);
     }
 
     static WatchResponseBatch of(List<? extends AddressedResponse> addressed) {

@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
  * The unsent responses of one stream, and whether there is room for more. The watch thread stages
  * responses and hands them over in lists; the event loop owns the queue itself.
  *
- * <p>A response that is long or goes to several watchers has a {@link SharedCharge}. The others are
+ * <p>A response that is long or goes to several watchers has a charge of its own. The others are
  * part of the stream's backlog, in which one fits while the queue is empty, unless {@link
  * MemoryKind#STREAMS} is full too.
  */
@@ -50,6 +50,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
      * @param to the watcher whose events it carries, or null for a control response
      * @param large if set, the response is this and not {@code encode}
      * @param ownBytes what the stream itself is charged for it
+     * @param shared the response whose memory it holds
      * @param inBacklog whether those are in {@link #backlog}, and not in {@link #controls}
      */
     record Entry(
@@ -59,7 +60,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
             @Nullable LargeWatchResponse large,
             int ownBytes,
             boolean inBacklog,
-            @Nullable SharedCharge shared)
+            @Nullable EncodedWatchResponse shared)
             implements WatchResponseBatch.AddressedResponse {}
 
     private final BatchedReservation backlog;
@@ -116,63 +117,43 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
 
     /** Stages a response, for which {@link #hasRoom} must hold, unless memory is short. */
     boolean tryStage(WatchSubscription to, EncodedWatchResponse response) {
-        if (to.needsFragments(response)) {
-            return tryStageFragments(to, response);
-        }
         long heapBytes = response.heapBytes();
         boolean small = ENTRY_BYTES + heapBytes <= SHORT_BYTES;
-        SharedCharge shared =
-                response.offered || !small || turn.isGranted() ? tryShare(response) : null;
+        boolean shared = (response.offered || !small || turn.isGranted()) && tryShare(response);
         response.offered = true;
-        int ownBytes = ENTRY_BYTES + (shared == null ? (int) heapBytes : 0);
-        boolean inBacklog = (shared != null || small) && backlog.tryAdd(ownBytes);
+        int ownBytes = ENTRY_BYTES + (shared ? 0 : (int) heapBytes);
+        boolean inBacklog = (shared || small) && backlog.tryAdd(ownBytes);
         boolean empty = bufferedBytes.get() + stagedBytes == 0;
-        if (inBacklog || (small && empty && controls.tryAdd(ownBytes))) {
-            stage(new Entry(to, to.id(), response, null, ownBytes, inBacklog, shared));
-            return true;
-        }
-        if (shared != null) {
-            shared.drop();
-        }
-        turn.block(small && !empty ? 0 : heapBytes);
-        return false;
-    }
-
-    private @Nullable SharedCharge tryShare(EncodedWatchResponse response) {
-        if (response.charge != null && response.charge.tryHold()) {
-            turn.giveUp();
-        } else {
-            Reservation reserved = turn.tryReserve(response.heapBytes());
-            response.charge = reserved == null ? null : new SharedCharge(reserved);
-        }
-        return response.charge;
-    }
-
-    /** Fragments are copies for one watcher. The last one carries the charge of all. */
-    private boolean tryStageFragments(WatchSubscription to, EncodedWatchResponse whole) {
-        List<EncodedWatchResponse> fragments = to.fragment(whole);
-        long bytes = fragments.stream().mapToLong(each -> ENTRY_BYTES + each.heapBytes()).sum();
-        Reservation reserved = turn.tryReserve(bytes);
-        if (reserved == null) {
-            turn.block(bytes);
+        if (!inBacklog && !(small && empty && controls.tryAdd(ownBytes))) {
+            if (shared) {
+                response.drop();
+            }
+            turn.block(small && !empty ? 0 : heapBytes);
             return false;
         }
-        for (EncodedWatchResponse each : fragments.subList(0, fragments.size() - 1)) {
-            stage(new Entry(to, to.id(), each, null, 0, true, null));
+        // The last fragment carries the charge of all.
+        List<EncodedWatchResponse> messages = to.messagesOf(response);
+        for (int i = 0; i < messages.size() - 1; i++) {
+            stage(new Entry(to, to.id(), messages.get(i), null, 0, true, null));
         }
-        stage(
-                new Entry(
-                        to,
-                        to.id(),
-                        fragments.getLast(),
-                        null,
-                        0,
-                        true,
-                        new SharedCharge(reserved)));
+        EncodedWatchResponse held = shared ? response : null;
+        stage(new Entry(to, to.id(), messages.getLast(), null, ownBytes, inBacklog, held));
         return true;
     }
 
-    /** Its memory is reserved when it is sent; see {@link LargeResponseTransfer}. */
+    private boolean tryShare(EncodedWatchResponse response) {
+        if (response.tryHold()) {
+            turn.giveUp();
+            return true;
+        }
+        Reservation reserved = turn.tryReserve(response.heapBytes());
+        if (reserved != null) {
+            response.charge(reserved);
+        }
+        return reserved != null;
+    }
+
+    /** Its memory is reserved when it is sent; see {@link LargeResponseSender}. */
     boolean tryStageLarge(WatchSubscription to, LargeWatchResponse response) {
         if (largeResponses.get() >= LARGE_RESPONSES_MAX) {
             return false;
@@ -201,7 +182,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
         return taken;
     }
 
-    static int countEvents(List<Entry> responses) {
+    private static int countEvents(List<Entry> responses) {
         int events = 0;
         for (Entry each : responses) {
             events += each.encode.events();
@@ -216,15 +197,21 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
         entries.add(entry);
     }
 
-    /** Adds a control response, even if there is no room; see {@link #isOverdrawn}. */
-    void addControl(WatchResponse response, boolean first) {
+    /**
+     * Adds a control response, even if there is no room; see {@link #isOverdrawn}.
+     *
+     * @param second whether it follows the first entry, and passes the others
+     */
+    void addControl(WatchResponse response, boolean second) {
         EncodedWatchResponse encoded = EncodedWatchResponse.of(response);
         int bytes = ENTRY_BYTES + (int) encoded.heapBytes();
         Entry entry = new Entry(null, response.getWatchId(), encoded, null, bytes, false, null);
         bufferedBytes.addAndGet(entry.bytes());
         overdrawn = !controls.forceAdd(bytes);
-        if (first) {
+        if (second) {
+            Entry first = entries.remove();
             entries.addFirst(entry);
+            entries.addFirst(first);
         } else {
             entries.addLast(entry);
         }

@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.watch;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
@@ -7,17 +9,13 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.streaming.MessageBatch;
-import io.jangada.frontend.streaming.PieceWriter;
-import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchSendQueue.Entry;
-import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Writes a stream's queued responses as fast as its client reads them. The transport ends the
@@ -36,9 +34,6 @@ final class WatchSender {
     /** JSON is a third longer, and exists as pieces, as one array, and in a direct buffer. */
     private static final int JSON_COPIES = 4;
 
-    /** Direct memory is scarcer than the heap, so long writes get this fraction of EVENTS. */
-    private static final int SEND_BUFFER_DIVISOR = 8;
-
     /** The stream whose responses are sent. */
     interface Owner {
         /** A response with a watcher's events goes to the connection. */
@@ -47,69 +42,43 @@ final class WatchSender {
         /** The queue may have room for paused watchers. */
         void onDrained();
 
-        /** Cancels a watcher; its response must be the next in the queue. */
+        /** Cancels the watcher of the first entry, with a response right after that. */
         void onUnsendable(WatchSubscription watcher, long revision, String reason);
 
         /** Ends the stream, and with it this sender. */
         void abort(Status status);
     }
 
-    private final WatchDispatcher dispatcher;
     private final WatchSendQueue queue;
     private final ResponseStream<MessageBatch> out;
     private final CallContext call;
     private final boolean json;
     private final Owner owner;
-    private final long sendBufferBytesMax;
-    private final AwaitedReservation cursors;
-    private final AwaitedReservation pieces;
 
     /** The buffer or the JSON text of the last write. */
     private final AwaitedReservation lastWrite;
 
-    private boolean closed;
-
-    /** The rest of the bytes that are being sent in slices, and what follows the last. */
-    private ByteString unsliced = ByteString.EMPTY;
-
-    private Runnable afterSlices = () -> {};
-
-    /** The size of the message that ends with {@link #unsliced}, or 0 if it continues. */
-    private int slicedMessageBytes;
-
-    /** The transfer of the first entry, if that is a large response. */
-    private @Nullable LargeResponseTransfer transfer;
-
-    /** The message of that transfer that is being written. */
-    private @Nullable StreamedMessage writing;
-
-    /** What the last write counts in {@link WatchDispatcher#sendBufferBytes}. */
-    private long bufferBytes;
-
     /** Whether {@link #lastWrite} is in use, and not waiting or just granted. */
     private boolean written;
 
+    private boolean closed;
+
+    /** The rest of the first entry, if that is being sent in slices. */
+    private ByteString unsliced = ByteString.EMPTY;
+
+    /** Created for the first large response, which most streams never have. */
+    private @Nullable LargeResponseSender large;
+
     WatchSender(
-            WatchDispatcher dispatcher,
-            WatchSendQueue queue,
-            ResponseStream<MessageBatch> out,
-            CallContext call,
-            Owner owner) {
-        this.dispatcher = dispatcher;
+            WatchSendQueue queue, ResponseStream<MessageBatch> out, CallContext call, Owner owner) {
         this.queue = queue;
         this.out = out;
         this.call = call;
         this.json = call.isJson();
         this.owner = owner;
-        this.sendBufferBytesMax =
-                call.memory().client().account().bytesMax(MemoryKind.EVENTS) / SEND_BUFFER_DIVISOR;
-        Runnable drain = this::drain;
-        this.cursors = new AwaitedReservation(call, MemoryKind.EVENTS, drain);
-        // A stream that holds events may wait only for a later kind.
-        this.pieces = new AwaitedReservation(call, MemoryKind.RESPONSES, drain);
         this.lastWrite =
                 new AwaitedReservation(
-                        call, json ? MemoryKind.RESPONSES : MemoryKind.EVENTS, drain);
+                        call, json ? MemoryKind.RESPONSES : MemoryKind.EVENTS, this::drain);
         call.memory().setSharedHoldings(queue);
     }
 
@@ -131,36 +100,25 @@ final class WatchSender {
     private boolean sendNext() {
         // A stream is not ready before the connection has sent every write that is counted.
         releaseTransport();
-        if (json) {
-            writing = null;
-        }
         Entry first = queue.peek();
-        if (!unsliced.isEmpty()) {
-            sendSlice();
-            return true;
-        } else if (first == null || writing != null) {
+        if (first == null) {
             return false;
         } else if (first.large() != null) {
-            return sendLarge(first, first.large());
+            return sendLarge(requireNonNull(first.to()), first.large());
+        } else if (json) {
+            return sendJson(first);
         }
-        return json ? sendJson(first) : sendGrpc(first);
+        sendGrpc(first);
+        return true;
     }
 
-    private boolean sendGrpc(Entry first) {
-        int bytesMax = reserveWrite(queuedBytes());
-        if (first.bytes() <= bytesMax) {
+    private void sendGrpc(Entry first) {
+        int bytesMax = reserveWrite(unsliced.isEmpty() ? queuedBytes() : unsliced.size());
+        if (unsliced.isEmpty() && first.bytes() <= bytesMax) {
             sendBatch(bytesMax);
         } else {
-            slice(
-                    WatchResponseBatch.frame(first),
-                    first.bytes(),
-                    () -> {
-                        dispatcher.addSentEvents(first.encode().events());
-                        reportSent(first, first.encode().events(), first.bytes());
-                        queue.release(List.of(queue.remove()));
-                    });
+            sendSlice(first, bytesMax);
         }
-        return true;
     }
 
     private long queuedBytes() {
@@ -170,16 +128,11 @@ final class WatchSender {
     /** Returns how much the next gRPC write may take, which is little while memory is short. */
     private int reserveWrite(long wantedBytes) {
         int bytes = (int) Math.min(wantedBytes, BATCH_BYTES);
-        if (bytes > SHORT_BYTES
-                && dispatcher.sendBufferBytes().get() < sendBufferBytesMax
-                && lastWrite.tryReserve(bytes)) {
-            written = true;
-            bufferBytes = bytes;
-            dispatcher.sendBufferBytes().addAndGet(bytes);
-            return bytes;
+        written = bytes > SHORT_BYTES && lastWrite.tryReserveSpare(bytes);
+        if (!written) {
+            bytes = Math.min(bytes, SHORT_BYTES);
+            written = bytes > UNCOUNTED_BYTES && lastWrite.tryReserve(bytes);
         }
-        bytes = Math.min(bytes, SHORT_BYTES);
-        written = bytes > UNCOUNTED_BYTES && lastWrite.tryReserve(bytes);
         return written ? bytes : UNCOUNTED_BYTES;
     }
 
@@ -207,131 +160,55 @@ final class WatchSender {
             for (Entry entry = queue.peek();
                     entry != null && entry.large() == null && bytes + entry.bytes() <= bytesMax;
                     entry = queue.peek()) {
-                next.add(queue.remove());
-                reportSent(entry, entry.encode().events(), entry.bytes());
+                next.add(removeSent(entry));
                 bytes += WatchResponseBatch.PREFIX_BYTES + entry.bytes();
             }
             out.onNext(WatchResponseBatch.of(next));
-            dispatcher.addSentEvents(WatchSendQueue.countEvents(next));
         } finally {
             queue.release(next);
         }
     }
 
-    private void reportSent(Entry entry, int events, int bytes) {
-        WatchSubscription to = entry.to();
+    private Entry removeSent(Entry first) {
+        WatchSubscription to = first.to();
         if (to != null) {
-            owner.onEventsSent(to, events, bytes);
+            owner.onEventsSent(to, first.encode().events(), first.bytes());
         }
-    }
-
-    private void slice(ByteString bytes, int messageBytes, Runnable then) {
-        unsliced = bytes;
-        slicedMessageBytes = messageBytes;
-        afterSlices = then;
+        return queue.remove();
     }
 
     /** The transport copies a slice at once, so it does not keep the whole response. */
-    private void sendSlice() {
-        int size = Math.min(unsliced.size(), reserveWrite(unsliced.size()));
-        ByteString data = unsliced.substring(0, size);
-        unsliced = unsliced.substring(size);
-        int completed = unsliced.isEmpty() ? slicedMessageBytes : 0;
-        if (unsliced.isEmpty()) {
-            Runnable then = afterSlices;
-            afterSlices = () -> {};
-            then.run();
+    private void sendSlice(Entry first, int bytesMax) {
+        ByteString rest = unsliced.isEmpty() ? WatchResponseBatch.frame(first) : unsliced;
+        int size = Math.min(rest.size(), bytesMax);
+        unsliced = rest.substring(size);
+        boolean last = unsliced.isEmpty();
+        if (last) {
+            queue.release(List.of(removeSent(first)));
         }
-        out.onNext(new MessageSlice(data, completed > 0 ? 1 : 0, completed));
+        out.onNext(
+                new MessageSlice(rest.substring(0, size), last ? 1 : 0, last ? first.bytes() : 0));
     }
 
-    private boolean sendLarge(Entry entry, LargeWatchResponse response) {
-        WatchSubscription to = entry.to();
-        if (to != null && to.isCancelled()) {
-            finishLarge();
-            return true;
+    private boolean sendLarge(WatchSubscription to, LargeWatchResponse response) {
+        if (large == null) {
+            large = new LargeResponseSender(call, out, owner, this::drain);
         }
-        if (transfer == null) {
-            transfer = new LargeResponseTransfer(response, call, cursors, pieces, this::drain);
+        boolean done = large.advance(to, response);
+        if (done) {
+            large.reset();
+            queue.release(List.of(queue.remove()));
         }
-        switch (transfer.next()) {
-            case LargeResponseTransfer.Wait() -> {
-                return false;
-            }
-            case LargeResponseTransfer.Send(StreamedMessage message, int events) -> {
-                dispatcher.addSentEvents(events);
-                reportSent(entry, events, message.bytes());
-                send(message);
-            }
-            case LargeResponseTransfer.Cancel(String reason) -> {
-                finishLarge();
-                if (to != null) {
-                    owner.onUnsendable(to, response.revision(), reason);
-                }
-            }
-            case LargeResponseTransfer.Fail(Status status) -> {
-                if (to != null && status.getCode() == Status.Code.UNAVAILABLE) {
-                    to.noteUnreadable();
-                }
-                owner.abort(status);
-            }
-            case LargeResponseTransfer.Done() -> finishLarge();
-        }
-        return true;
-    }
-
-    private void send(StreamedMessage message) {
-        writing = message;
-        if (json) {
-            message.sendTo(out);
-            return;
-        }
-        PieceWriter.Sink sink =
-                (piece, _, last) -> {
-                    CompletableFuture<Boolean> taken = new CompletableFuture<>();
-                    // A piece may wait long for its slices, so it leaves the direct buffer.
-                    ByteString bytes;
-                    try {
-                        bytes = ByteString.copyFrom(piece.nioBuffer());
-                    } finally {
-                        piece.release();
-                    }
-                    if (!closed) {
-                        slice(bytes, last ? message.bytes() : 0, () -> taken.complete(true));
-                        drain();
-                    }
-                    return taken;
-                };
-        CompletableFuture<?> _ =
-                PieceWriter.writeGrpc(message, ByteBufAllocator.DEFAULT, call.eventLoop(), sink)
-                        .thenAccept(status -> {
-                            writing = null;
-                            if (status.isOk()) {
-                                drain();
-                            } else {
-                                owner.abort(status);
-                            }
-                        });
-    }
-
-    private void finishLarge() {
-        closeTransfer();
-        queue.release(List.of(queue.remove()));
-    }
-
-    private void closeTransfer() {
-        if (transfer != null) {
-            transfer.close();
-            transfer = null;
-        }
+        return done;
     }
 
     /** Drops all unsent responses and releases their pins. */
     void close() {
         closed = true;
-        slice(ByteString.EMPTY, 0, () -> {});
-        writing = null;
-        closeTransfer();
+        unsliced = ByteString.EMPTY;
+        if (large != null) {
+            large.reset();
+        }
         queue.clear();
         if (!written) {
             lastWrite.clear();
@@ -343,10 +220,6 @@ final class WatchSender {
         if (written) {
             written = false;
             lastWrite.clear();
-        }
-        if (bufferBytes > 0) {
-            dispatcher.sendBufferBytes().addAndGet(-bufferBytes);
-            bufferBytes = 0;
         }
     }
 }

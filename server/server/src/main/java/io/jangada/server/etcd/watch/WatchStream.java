@@ -130,7 +130,7 @@ final class WatchStream
         this.watcherMemory =
                 new BatchedReservation(
                         call.memory().client().newReservation(MemoryKind.STREAMS), 0, 0);
-        this.sender = new WatchSender(dispatcher, queue, out, call, this);
+        this.sender = new WatchSender(queue, out, call, this);
         this.executor = executor;
         this.dispatcher = dispatcher;
         this.limits = limits;
@@ -578,6 +578,7 @@ final class WatchStream
 
     @Override
     public void onEventsSent(WatchSubscription watcher, int events, int bytes) {
+        dispatcher.addSentEvents(events);
         activity.recordEvents(call, user, watcher.keyRange(), events, bytes);
     }
 

@@ -1,7 +1,5 @@
 package io.jangada.server.etcd.watch;
 
-import com.google.protobuf.CodedOutputStream;
-
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchCreateRequest.FilterType;
 import io.jangada.api.etcdserverpb.WatchResponse;
@@ -11,7 +9,6 @@ import io.jangada.kv.KeyRange;
 import io.jangada.kv.watch.StoredEvents;
 import io.jangada.kv.watch.Watcher;
 
-import java.util.ArrayList;
 import java.util.List;
 
 /** One watcher that a client created on a stream. Turns its events into responses. */
@@ -129,31 +126,11 @@ final class WatchSubscription implements Watcher.Listener {
         return accepted;
     }
 
-    /** Whether the client has asked to receive a response of this size in fragments. */
-    boolean needsFragments(EncodedWatchResponse whole) {
-        return whole.bytes() >= messageBytesMax;
-    }
-
-    List<EncodedWatchResponse> fragment(EncodedWatchResponse whole) {
-        List<EncodedWatchResponse> fragments = new ArrayList<>();
-        WatchResponse all = whole.decode();
-        WatchResponse template =
-                all.toBuilder().clearEvents().setWatchId(id).setFragment(true).build();
-        WatchResponse.Builder part = template.toBuilder();
-        int bytes = template.getSerializedSize();
-        for (io.jangada.api.mvccpb.Event event : all.getEventsList()) {
-            int size =
-                    CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event);
-            if (part.getEventsCount() > 0 && bytes + size >= messageBytesMax) {
-                fragments.add(EncodedWatchResponse.of(part.build()));
-                part = template.toBuilder();
-                bytes = template.getSerializedSize();
-            }
-            part.addEvents(event);
-            bytes += size;
-        }
-        fragments.add(EncodedWatchResponse.of(part.clearFragment().build()));
-        return fragments;
+    /** Returns the messages in which the client has asked to receive a response. */
+    List<EncodedWatchResponse> messagesOf(EncodedWatchResponse whole) {
+        return whole.bytes() < messageBytesMax
+                ? List.of(whole)
+                : whole.fragments(messageBytesMax - WatchResponseBatch.idBytes(id));
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.streaming.PieceWriter;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Event;
@@ -158,7 +159,7 @@ final class WatchSenderTest {
         ByteString message =
                 onLoop(() -> client.received.substring(WatchResponseBatch.PREFIX_BYTES));
         assertThat(message.equals(expected.build().toByteString())).isTrue();
-        assertThat(client.largestWrite).isEqualTo(64 << 10);
+        assertThat(client.largestWrite).isEqualTo(StreamedMessage.PIECE_BYTES);
     }
 
     @Test
@@ -195,12 +196,10 @@ final class WatchSenderTest {
             clients.add(new Client(2));
             assertThat(clients.getLast().offer(shared)).isTrue();
         }
-        long shortWrites = clients.stream().filter(each -> each.largestWrite == 4 << 10).count();
+        long sendBufferBytes = clients.stream().mapToLong(each -> each.largestWrite).sum();
         assertThat(memory.usedBytes(MemoryKind.EVENTS))
-                .isEqualTo(
-                        shared.heapBytes()
-                                + dispatcher.sendBufferBytes().get()
-                                + (shortWrites << 12));
+                .isEqualTo(shared.heapBytes() + sendBufferBytes)
+                .isLessThan(memory.bytesMax(MemoryKind.EVENTS) / 3 + clients.size() * (4L << 10));
         assertThat(clients.getFirst().largestWrite).isEqualTo(64 << 10);
         assertThat(clients.getLast().largestWrite).isEqualTo(4 << 10);
     }
@@ -312,7 +311,7 @@ final class WatchSenderTest {
     }
 
     /** A gRPC client that takes a given number of writes, with its sender. */
-    private final class Client implements ResponseStream<MessageBatch>, WatchSender.Owner {
+    private final class Client implements ResponseStream<Object>, WatchSender.Owner {
         final CompletableFuture<Boolean> firstMessage = new CompletableFuture<>();
         final Call call = new Call();
         final CompletableFuture<String> cancelled = new CompletableFuture<>();
@@ -322,11 +321,17 @@ final class WatchSenderTest {
         private final WatchSendQueue queue;
         private final WatchSender sender;
         private int writesLeft;
+        private boolean streaming;
 
         Client(int writes) {
             writesLeft = writes;
             queue = dispatcher.newSendQueue(call);
-            sender = new WatchSender(dispatcher, queue, this, call, this);
+            sender = new WatchSender(queue, asBatchStream(), call, this);
+        }
+
+        @SuppressWarnings("unchecked") // A transport takes any kind of message.
+        private ResponseStream<MessageBatch> asBatchStream() {
+            return (ResponseStream<MessageBatch>) (ResponseStream<?>) this;
         }
 
         void queue(StoredEvents events) {
@@ -372,20 +377,44 @@ final class WatchSenderTest {
         }
 
         @Override
-        public void onNext(MessageBatch output) {
+        public void onNext(Object output) {
+            if (output instanceof MessageBatch batch) {
+                take(batch.encode(UnpooledByteBufAllocator.DEFAULT), batch.messages() > 0);
+                return;
+            }
+            streaming = true;
+            PieceWriter.Sink sink =
+                    (piece, _, last) -> {
+                        take(piece, last);
+                        return writesLeft > 0
+                                ? CompletableFuture.completedFuture(true)
+                                : new CompletableFuture<>();
+                    };
+            var _ =
+                    PieceWriter.writeGrpc(
+                                    (StreamedMessage) output,
+                                    UnpooledByteBufAllocator.DEFAULT,
+                                    loop,
+                                    sink)
+                            .thenRun(() -> {
+                                streaming = false;
+                                sender.drain();
+                            });
+        }
+
+        private void take(ByteBuf bytes, boolean endsMessage) {
             writesLeft--;
-            ByteBuf bytes = output.encode(UnpooledByteBufAllocator.DEFAULT);
             largestWrite = Math.max(largestWrite, bytes.readableBytes());
             received = received.concat(ByteString.copyFrom(bytes.nioBuffer()));
             bytes.release();
-            if (output.messages() > 0) {
+            if (endsMessage) {
                 firstMessage.complete(true);
             }
         }
 
         @Override
         public boolean isReady() {
-            return writesLeft > 0;
+            return writesLeft > 0 && !streaming;
         }
 
         @Override
