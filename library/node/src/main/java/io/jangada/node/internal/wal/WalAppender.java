@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The queue and its byte count are concurrent because the Raft thread fills them. A request
  * stays in the queue until it is durable. The volatile fields are read by the other lanes.
  */
-public final class WalAppender implements Agent {
+public final class WalAppender implements Agent, Disk.Completion {
     /** Idle time after which a MARK record is written to prove that the last batch was fsynced. */
     public static final long PROOF_DELAY_NANOS = 200_000_000L;
 
@@ -43,11 +43,10 @@ public final class WalAppender implements Agent {
 
     private final NoSpaceBackoff backoff;
 
-    private final Disk.Completion completion = this::onWritten;
     private final Queue<WriteRequest> requests = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
 
-    private WalSegment segment;
+    private volatile WalSegment segment;
     private int chain;
     private final long bootEpoch;
     private long recordedVoteSequence;
@@ -66,8 +65,6 @@ public final class WalAppender implements Agent {
     private volatile long durableOrdinal;
     private volatile long persistedWrite;
     private volatile long progressAtNanos;
-    private volatile long activeBytes;
-    private volatile boolean nearlyFull;
 
     /** Whether the next request waits for the prepare lane, which may wait for free space. */
     private volatile boolean awaitsPrepareLane;
@@ -96,7 +93,6 @@ public final class WalAppender implements Agent {
         this.durableOrdinal = opened.end().ordinal();
         this.bootEpoch = opened.identity().content().identity().bootEpoch();
         this.recordedVoteSequence = opened.voteSequence();
-        publishUsage();
         OpenedWal.Resumed resumed = opened.resumed();
         this.unproven = resumed != null && resumed.needsMark();
         this.syncedAtNanos = wal.now();
@@ -201,7 +197,7 @@ public final class WalAppender implements Agent {
 
     /** Disk bytes used in the active segment. */
     public long activeBytes() {
-        return activeBytes;
+        return segment.usedBytes();
     }
 
     /** How long queued requests have seen no progress, other than for lack of space. */
@@ -218,7 +214,7 @@ public final class WalAppender implements Agent {
 
     /** Whether less than a quarter of the active segment is left, and no other is ready. */
     public boolean isSegmentNearlyFull() {
-        return nearlyFull && !preallocator.hasReadySegment();
+        return segment.isNearlyFull() && !preallocator.hasReadySegment();
     }
 
     /** Whether a new request would wait for free space. Any thread. */
@@ -284,7 +280,7 @@ public final class WalAppender implements Agent {
     private void submit() {
         writing = true;
         submittedAtNanos = wal.now();
-        wal.disk().submit(new Disk.Operation.Write(segment.file, batch.pieces()), completion);
+        wal.disk().submit(new Disk.Operation.Write(segment.file, batch.pieces()), this);
     }
 
     private void encode() {
@@ -361,16 +357,12 @@ public final class WalAppender implements Agent {
                 next.number, new ChainPosition(durableOrdinal, chain), segment.usedBytes());
         segment = next;
         sealRequested = false;
-        publishUsage();
         return true;
     }
 
-    private void publishUsage() {
-        activeBytes = segment.usedBytes();
-        nearlyFull = segment.isNearlyFull();
-    }
-
-    private void onWritten(@Nullable IOException failure) {
+    /** The disk has written and fsynced the batch, or failed to. */
+    @Override
+    public void done(@Nullable IOException failure) {
         writing = false;
         if (wal.hasFailed()) {
             return;
@@ -396,7 +388,6 @@ public final class WalAppender implements Agent {
         if (backoff.isRefused()) {
             backoff.onSucceeded();
         }
-        publishUsage();
         completeRequests();
     }
 

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 
 /**
  * One segment file of the write-ahead log: its geometry and write offsets. Owned by the thread that
- * appends to it.
+ * appends to it; others may read its usage.
  */
 public final class WalSegment {
     public final long number;
@@ -21,9 +21,9 @@ public final class WalSegment {
     private final int recordsStart;
 
     /** Where the next batch's records and identifiers go. */
-    int recordsAt;
+    volatile int recordsAt;
 
-    int identifiersAt = FileLayout.BLOCK;
+    volatile int identifiersAt = FileLayout.BLOCK;
 
     public WalSegment(long number, Limits limits) {
         this(number, (int) limits.segmentBytes(), (int) limits.identifierBytes());
