@@ -205,13 +205,12 @@ public final class ProposalForwarder<R> {
         int version = 1;
         for (int i = 0; i < batch.size(); i++) {
             PendingProposal<R> pending = batch.get(i);
+            byte[] entry =
+                    pending.entry == null ? EntryCodec.entryOf(pending.command) : pending.entry;
+            pending.entry = null; // A resend may have another id, and a payload never changes.
             payloads.add(
                     EntryCodec.encode(
-                            config.self(),
-                            boot,
-                            pending.sequence,
-                            pending.inSession,
-                            pending.command));
+                            config.self(), boot, pending.sequence, pending.inSession, entry));
             version = Math.max(version, pending.codecVersion);
         }
         return version == 1 ? payloads : withVersion(version, payloads);

@@ -33,6 +33,12 @@ public final class PendingProposal<R> {
 
     public final Bytes command;
 
+    /**
+     * The array that holds {@link #command} behind room for a proposal's id, if the proposer has
+     * left that room. The first send makes it the log entry, which saves a copy.
+     */
+    public byte @Nullable [] entry;
+
     /** The size of the command without a session's header. */
     public final int applicationBytes;
 

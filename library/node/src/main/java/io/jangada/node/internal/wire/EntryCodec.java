@@ -38,20 +38,27 @@ public final class EntryCodec {
 
     /** Returns the payload of a whole proposal, with a copy of {@code command}. */
     public static Payload encode(ProposalId id, Bytes command) {
-        return encode(id.member(), id.boot(), id.sequence(), id.session(), command);
+        return encode(id.member(), id.boot(), id.sequence(), id.session(), entryOf(command));
     }
 
-    /** Takes the parts of the id, which saves an object for each proposal. */
+    /** Returns a copy of {@code command} behind {@link ProposalId#BYTES} free bytes. */
+    public static byte[] entryOf(Bytes command) {
+        byte[] entry = new byte[ProposalId.BYTES + command.size()];
+        command.writeTo(ByteBuffer.wrap(entry).position(ProposalId.BYTES));
+        return entry;
+    }
+
+    /**
+     * Writes a proposal's id into the free bytes of {@code entry}, which becomes the payload.
+     * Taking the parts of the id saves an object for each proposal.
+     */
     public static Payload encode(
-            ServerId member, long boot, long sequence, boolean session, Bytes command) {
-        ByteBuffer to =
-                start(
-                        member.value(),
-                        boot,
-                        session ? sequence | IN_SESSION : sequence,
-                        command.size());
-        command.writeTo(to);
-        return finish(to);
+            ServerId member, long boot, long sequence, boolean session, byte[] entry) {
+        ByteBuffer.wrap(entry)
+                .putLong(member.value())
+                .putLong(boot)
+                .putLong(session ? sequence | IN_SESSION : sequence);
+        return new Payload(Payload.Kind.COMMAND, Bytes.owned(entry));
     }
 
     public static Payload encode(Fragment fragment) {
