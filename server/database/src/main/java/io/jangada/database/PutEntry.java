@@ -14,32 +14,39 @@ import java.util.Arrays;
  * server that copies the key and the value straight from its network buffer.
  *
  * @param array lacks the key and the value until the server has copied them to their indexes
+ * @param start the index of the command; the bytes before it are free for the node's header
  */
 @SuppressWarnings("ArrayRecordComponent") // It is filled once, and then becomes the entry.
 public record PutEntry(
-        byte[] array, int keyIndex, int keyBytes, int valueIndex, long lease, boolean prevKv) {
+        byte[] array,
+        int start,
+        int keyIndex,
+        int keyBytes,
+        int valueIndex,
+        long lease,
+        boolean prevKv) {
     /** The format's version, the command's type and its flags. */
     private static final int FIXED_BYTES = 3;
 
     private static final byte PREV_KV_FLAG = 1;
 
     public static PutEntry of(
-            int keyBytes, int valueBytes, long lease, boolean prevKv, long quotaBytes) {
+            int start, int keyBytes, int valueBytes, long lease, boolean prevKv, long quotaBytes) {
         long zigzagLease = (lease << 1) ^ (lease >> 63);
         int numberBytes =
                 unsignedBytes(quotaBytes)
                         + unsignedBytes(keyBytes)
                         + unsignedBytes(valueBytes)
                         + unsignedBytes(zigzagLease);
-        byte[] array = new byte[FIXED_BYTES + numberBytes + keyBytes + valueBytes];
-        array[0] = Commands.VERSION;
-        array[1] = Commands.PUT;
-        int flagsIndex = writeNumber(quotaBytes, array, 2);
+        byte[] array = new byte[start + FIXED_BYTES + numberBytes + keyBytes + valueBytes];
+        array[start] = Commands.VERSION;
+        array[start + 1] = Commands.PUT;
+        int flagsIndex = writeNumber(quotaBytes, array, start + 2);
         array[flagsIndex] = prevKv ? PREV_KV_FLAG : 0;
         int keyIndex = writeNumber(keyBytes, array, flagsIndex + 1);
         int valueIndex = writeNumber(valueBytes, array, keyIndex + keyBytes);
         var _ = writeNumber(zigzagLease, array, valueIndex + valueBytes);
-        return new PutEntry(array, keyIndex, keyBytes, valueIndex, lease, prevKv);
+        return new PutEntry(array, start, keyIndex, keyBytes, valueIndex, lease, prevKv);
     }
 
     /** Writes a varint, and returns the index after it. */
@@ -60,6 +67,6 @@ public record PutEntry(
     }
 
     public Bytes bytes() {
-        return Bytes.owned(array);
+        return Bytes.owned(array).slice(start, array.length);
     }
 }

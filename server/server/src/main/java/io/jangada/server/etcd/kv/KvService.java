@@ -73,13 +73,13 @@ public final class KvService implements KVGrpc.AsyncService {
         if (put == null) {
             return false;
         }
-        Bytes entry =
-                state.isAuthEnabled() || !call.userName().isEmpty()
-                        ? authorize(call.caller(), put)
-                        : put.bytes();
+        boolean anonymous = !state.isAuthEnabled() && call.userName().isEmpty();
+        Bytes entry = anonymous ? put.bytes() : authorize(call.caller(), put);
         if (entry != null) {
             counters.countRequest(requestBytes);
-            new KvWrite(executor, call, call).enqueue(entry, entry.size());
+            KvWrite write = new KvWrite(executor, call, call);
+            write.entryArray = anonymous ? put.array() : null;
+            write.enqueue(entry, entry.size());
         }
         return entry != null;
     }

@@ -6,6 +6,7 @@ import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.Range;
 import io.jangada.kv.engine.StorageEngine;
+import io.jangada.node.internal.wire.ProposalId;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
@@ -56,7 +57,13 @@ final class WireRequests {
             return null;
         }
         PutEntry entry =
-                PutEntry.of((int) keyBytes, (int) valueBytes, lease, prevKv == 1, quotaBytes);
+                PutEntry.of(
+                        ProposalId.BYTES,
+                        (int) keyBytes,
+                        (int) valueBytes,
+                        lease,
+                        prevKv == 1,
+                        quotaBytes);
         request.getBytes(keyIndex, entry.array(), entry.keyIndex(), (int) keyBytes);
         request.getBytes(valueIndex, entry.array(), entry.valueIndex(), (int) valueBytes);
         return entry;

@@ -54,6 +54,9 @@ public abstract class Proposal extends ProposalQueue.Write
     private final long startNanos = System.nanoTime();
     private final Status before;
 
+    /** See {@link PendingProposal#entry}. Only the first attempt gets it. */
+    public byte @Nullable [] entryArray;
+
     private Bytes command = Bytes.EMPTY;
     private int entryBytes;
     private @Nullable SessionRequest session;
@@ -183,6 +186,8 @@ public abstract class Proposal extends ProposalQueue.Write
                             each.session != null,
                             each.call.timer(),
                             each));
+            batch.getLast().entry = each.entryArray;
+            each.entryArray = null;
         }
         if (!batch.isEmpty()) {
             proposals.getFirst().replica.node().submit(batch);
@@ -261,6 +266,7 @@ public abstract class Proposal extends ProposalQueue.Write
             releaseMemory();
         }
         command = Bytes.EMPTY; // Its memory is no longer reserved.
+        entryArray = null;
         outcome = answer;
         if (answer
                 instanceof
