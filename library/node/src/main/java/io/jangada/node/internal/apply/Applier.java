@@ -33,8 +33,8 @@ import java.util.function.LongUnaryOperator;
  * it takes snapshots, and it restores a snapshot when one replaces log entries.
  *
  * <p>This class decides when these happen, and {@link BatchApplier}, {@link ReadCompleter}, {@link
- * CaptureScheduler} and {@link StateRestorer} do them. All but entries are rare, so a turn calls
- * for the rest only what has asked for it.
+ * SnapshotCapture} and {@link StateRestorer} do them. All but entries are rare, so a turn calls for
+ * the rest only what has asked for it.
  *
  * <p>The driver fills the work queue and bounds its size in bytes. A turn, and with it a batch,
  * ends at a time limit, so that a backlog does not hold back the results of entries that are
@@ -53,7 +53,7 @@ public final class Applier<R> implements Agent {
     private final BatchApplier<R> batches;
     private final StateRestorer restores;
     private final SnapshotCapture capture;
-    private final CaptureScheduler captures;
+    private final SnapshotGuard snapshotGuard;
     private final ReadCompleter reads;
     private final DriverInbox inbox;
     private final Runnable wake;
@@ -62,6 +62,12 @@ public final class Applier<R> implements Agent {
 
     private final BackupRequests backups;
     private final StateDigests digests;
+
+    /** Set by the driver, cleared by the apply thread. */
+    private volatile boolean snapshotRequested;
+
+    /** Set by the driver while it retries a failed snapshot at its own pace. */
+    private volatile boolean snapshotPointsSuspended;
 
     /** The last turn left nothing that waits for time to pass. */
     private volatile boolean asleep;
@@ -107,12 +113,12 @@ public final class Applier<R> implements Agent {
                 new EntryApplier<>(adapter, own, proposals, self, boot, this::requestSnapshot);
         this.damage = new MachineDamage(adapter);
         this.patches = new PatchMailbox(adapter, inbox, this::wake);
-        this.captures = new CaptureScheduler(capture, snapshotGuard, status);
+        this.snapshotGuard = snapshotGuard;
         this.digests = new StateDigests(machine, own.timers(), snapshotGuard);
         this.batches =
                 new BatchApplier<>(
-                        adapter, own, entries, proposals, queue, status, damage, captures, digests,
-                        inbox, clock);
+                        adapter, own, entries, proposals, queue, status, damage, digests, inbox,
+                        clock);
         this.restores =
                 new StateRestorer(adapter, own, entries, capture, queue, status, damage, inbox);
         this.reads = new ReadCompleter(reads, adapter, status, restores, damage, wake);
@@ -199,13 +205,13 @@ public final class Applier<R> implements Agent {
      * Driver thread.
      */
     public void requestSnapshot() {
-        captures.request();
+        snapshotRequested = true;
         wake.run();
     }
 
     /** Sets whether to skip the snapshots that the {@link SnapshotTrigger} asks for. */
     public void suspendSnapshotPoints(boolean suspended) {
-        captures.suspendSnapshotPoints(suspended);
+        snapshotPointsSuspended = suspended;
     }
 
     public BackupRequests backups() {
@@ -324,8 +330,9 @@ public final class Applier<R> implements Agent {
             backups.serve(status.lastApplied(), true);
             return (!restoring && patches.respond()) || worked;
         }
-        if (!restoring && captures.isRequested()) {
-            captures.captureIfRoom();
+        if (!restoring && snapshotRequested && snapshotGuard.hasRoom()) {
+            snapshotRequested = false;
+            takeSnapshot();
         }
         if (!restoring && backups.queue().size() > 0) {
             status.setActivity(Activity.SNAPSHOTTING, status.lastApplied());
@@ -335,10 +342,16 @@ public final class Applier<R> implements Agent {
             reads.completeReads();
         }
         if (!restoring && !status.isStopped()) {
-            worked |= capture.isPending() && captures.continueCapture();
+            status.setActivity(Activity.SNAPSHOTTING, status.lastApplied());
+            worked |= capture.isPending() && capture.doWork(status.lastApplied());
             worked |= !cutShort && maintainIfDue(now, worked);
         }
         return worked;
+    }
+
+    private void takeSnapshot() {
+        status.setActivity(Activity.SNAPSHOTTING, status.lastApplied());
+        capture.request(status.lastApplied());
     }
 
     /** Ends a turn, and returns whether the state machine had work. */
@@ -351,7 +364,7 @@ public final class Applier<R> implements Agent {
         asleep =
                 !hasWorked
                         && !worked
-                        && !captures.isRequested()
+                        && !snapshotRequested
                         && !(isDue && adapter.needsMaintenance());
         return worked;
     }
@@ -381,7 +394,10 @@ public final class Applier<R> implements Agent {
         Work next = queue.peek();
         if (next instanceof EntryBatch && !damage.isHalted()) {
             maintenanceOwed = adapter.hasBackgroundWork();
-            batches.applyBatch(deadline);
+            boolean snapshotDue = batches.applyBatch(deadline);
+            if (snapshotDue && !snapshotPointsSuspended && snapshotGuard.hasRoom()) {
+                takeSnapshot();
+            }
             return !status.isStopped();
         }
         return next != null && replaceState(next);

@@ -8,7 +8,6 @@ import io.jangada.node.storage.Payload;
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
@@ -26,7 +25,7 @@ final class ApplyQueue {
     record EntryBatch(long first, long term, List<Payload> payloads) implements Work {}
 
     /** Guarded by this. */
-    private final List<Work> incoming = new ArrayList<>();
+    private final ArrayDeque<Work> incoming = new ArrayDeque<>();
 
     /** Owned by the apply thread. */
     private final ArrayDeque<Work> admitted = new ArrayDeque<>();
@@ -68,9 +67,8 @@ final class ApplyQueue {
 
     /** Makes the work that was added so far visible to the methods below. */
     synchronized void admit() {
-        if (!incoming.isEmpty()) {
-            admitted.addAll(incoming);
-            incoming.clear();
+        while (!incoming.isEmpty()) {
+            admitted.add(incoming.remove());
         }
     }
 

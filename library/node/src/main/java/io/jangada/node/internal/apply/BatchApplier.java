@@ -23,7 +23,6 @@ final class BatchApplier<R> {
     private final ApplyQueue queue;
     private final ApplyStatus status;
     private final MachineDamage damage;
-    private final CaptureScheduler captures;
     private final StateDigests digests;
     private final DriverInbox inbox;
     private final Clock clock;
@@ -52,7 +51,6 @@ final class BatchApplier<R> {
             ApplyQueue queue,
             ApplyStatus status,
             MachineDamage damage,
-            CaptureScheduler captures,
             StateDigests digests,
             DriverInbox inbox,
             Clock clock) {
@@ -63,7 +61,6 @@ final class BatchApplier<R> {
         this.queue = queue;
         this.status = status;
         this.damage = damage;
-        this.captures = captures;
         this.digests = digests;
         this.inbox = inbox;
         this.clock = clock;
@@ -73,8 +70,10 @@ final class BatchApplier<R> {
     /**
      * Applies the queued entries up to the next snapshot point or restore, or until {@code
      * deadline}, then completes their proposals.
+     *
+     * @return whether the batch is published, and ends at a point of the {@link SnapshotTrigger}
      */
-    void applyBatch(long deadline) {
+    boolean applyBatch(long deadline) {
         boolean followsRestore = index != status.lastApplied();
         resized = followsRestore || adapter.durable() == null;
         index = status.lastApplied();
@@ -96,6 +95,7 @@ final class BatchApplier<R> {
         } finally {
             entries.completeProposals(failure);
         }
+        return failure == null && snapshotDue;
     }
 
     /** Returns whether the batch may take more entries after these. */
@@ -150,9 +150,6 @@ final class BatchApplier<R> {
         if (marker != null) {
             status.setActivity(Activity.SNAPSHOTTING, index);
             digests.capture(marker, index);
-        }
-        if (snapshotDue) {
-            captures.onSnapshotPoint();
         }
     }
 

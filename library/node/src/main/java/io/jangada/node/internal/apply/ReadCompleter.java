@@ -79,10 +79,8 @@ final class ReadCompleter {
 
     /** Starts a turn of the apply thread. Later reads wait for the next, so each turn ends. */
     synchronized void admit() {
-        if (!incoming.isEmpty()) {
-            admitted.addAll(incoming);
-            incoming.clear();
-        }
+        admitted.addAll(incoming);
+        incoming.clear();
     }
 
     /** Apply thread. */

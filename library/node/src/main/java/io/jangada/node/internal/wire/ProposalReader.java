@@ -8,8 +8,9 @@ import io.jangada.raft.Bytes;
  * EntryCodec#decode} would create three objects for it. A reader serves one thread.
  */
 public final class ProposalReader {
-    static final long NO_MEMBER = 0;
-    static final long IN_SESSION = 1L << 62;
+    // The format is that of EntryCodec.
+    private static final long NO_MEMBER = 0;
+    private static final long IN_SESSION = 1L << 62;
 
     private long member;
     private long boot;

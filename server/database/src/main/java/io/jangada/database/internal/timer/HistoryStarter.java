@@ -65,7 +65,8 @@ public final class HistoryStarter implements Agent {
     }
 
     /**
-     * Whether a turn would propose a fork. The apply thread asks after each batch, to wake this.
+     * Whether a turn would propose a fork. The apply thread asks after each batch that has more
+     * than puts, to wake this.
      */
     public boolean hasWork() {
         return !inFlight && findDue() != null && host.isLeader();

@@ -198,7 +198,7 @@ public final class AuthTokens {
 
     /** Whether {@link #dropExpired} may find a token. Any thread. */
     boolean isExpiryDue() {
-        return clock.getAsLong() - oldestUseNanos > ttlNanos;
+        return heapBytes.get() > 0 && clock.getAsLong() - oldestUseNanos > ttlNanos;
     }
 
     private boolean add(Bytes login, long index, long now) {
