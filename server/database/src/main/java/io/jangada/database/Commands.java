@@ -62,7 +62,7 @@ public final class Commands {
     static final int DISARM = 9;
     static final int FORK = 10;
 
-    private static final int FIRST_FLAG = 1;
+    static final int FIRST_FLAG = 1;
     private static final int SECOND_FLAG = 2;
     private static final int THIRD_FLAG = 4;
 

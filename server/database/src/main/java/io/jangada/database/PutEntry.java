@@ -28,8 +28,6 @@ public record PutEntry(
     /** The format's version, the command's type and its flags. */
     private static final int FIXED_BYTES = 3;
 
-    private static final byte PREV_KV_FLAG = 1;
-
     public static PutEntry of(
             int start, int keyBytes, int valueBytes, long lease, boolean prevKv, long quotaBytes) {
         long zigzagLease = (lease << 1) ^ (lease >> 63);
@@ -42,7 +40,7 @@ public record PutEntry(
         array[start] = Commands.VERSION;
         array[start + 1] = Commands.PUT;
         int flagsIndex = writeNumber(quotaBytes, array, start + 2);
-        array[flagsIndex] = prevKv ? PREV_KV_FLAG : 0;
+        array[flagsIndex] = prevKv ? (byte) Commands.FIRST_FLAG : 0;
         int keyIndex = writeNumber(keyBytes, array, flagsIndex + 1);
         int valueIndex = writeNumber(valueBytes, array, keyIndex + keyBytes);
         var _ = writeNumber(zigzagLease, array, valueIndex + valueBytes);
