@@ -251,7 +251,9 @@ final class MemberServices implements AutoCloseable {
                                                 executor, auth, state.tokens, config.bcryptCost())),
                                 ServiceMethods.session(new SessionService(executor)),
                                 ServiceMethods.keys(new KeysService(executor)),
-                                ServiceMethods.activity(new ActivityService(executor, activity)),
+                                ServiceMethods.activity(
+                                        new ActivityService(
+                                                activity, executor::header, memory.advice())),
                                 ServiceMethods.standby(new StandbyService(executor, standbyLeader)),
                                 ServiceMethods.health(health))
                         .flatMap(List::stream)

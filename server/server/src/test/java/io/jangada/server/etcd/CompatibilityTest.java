@@ -132,12 +132,7 @@ public final class CompatibilityTest {
     void everyListedMetricOccursInATest() throws IOException {
         Set<String> untested = listedMetrics();
         assertThat(untested).isNotEmpty();
-        for (String sources :
-                List.of(
-                        "src",
-                        "../cli/src",
-                        "../../tools/e2e/src",
-                        "../../library/transport/src")) {
+        for (String sources : List.of("src", "../cli/src", "../../tools/e2e/src")) {
             try (Stream<Path> files = Files.walk(Path.of(sources))) {
                 for (Path file : files.toList()) {
                     if (file.toString().matches(".*(Test|IT)\\.java")) {

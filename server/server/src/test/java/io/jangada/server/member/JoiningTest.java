@@ -242,6 +242,9 @@ final class JoiningTest {
                 .isPositive();
         MetricsScrape.await(
                 first, "etcd_network_peer_round_trip_time_seconds_count" + to, count -> count > 0);
+        assertThat(MetricsScrape.of(second).value("etcd_server_heartbeat_send_failures_total"))
+                .as("late heartbeats of a member that has never led")
+                .isZero();
     }
 
     private static void moveLeader(TestMember asked, long target) {

@@ -5,18 +5,20 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.jangadapb.ActivityGrpc;
 import io.jangada.api.jangadapb.TopRequest;
 import io.jangada.api.jangadapb.TopResponse;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.server.etcd.rpc.RequestExecutor;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 
-/** Serves {@code top}. {@code RootGate} has checked the caller. */
-public record ActivityService(RequestExecutor executor, ActivitySampler sampler)
+/** Serves {@code top}. {@code CallChecks} has checked the caller. */
+public record ActivityService(
+        ActivitySampler sampler, Supplier<ResponseHeader> header, String memoryAdvice)
         implements ActivityGrpc.AsyncService {
     private static final int DEFAULT_DEPTH = 2;
     private static final int DEFAULT_LIMIT = 10;
@@ -33,14 +35,13 @@ public record ActivityService(RequestExecutor executor, ActivitySampler sampler)
         if (sample == null) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription(
-                            "jangada: the member has no memory left for top; "
-                                    + executor.memory().advice())
+                            "jangada: the member has no memory left for top; " + memoryAdvice)
                     .asRuntimeException();
         }
         out.onNext(
                 sample.window()
                         .toProto(request.getOrder(), depth, limit)
-                        .setHeader(executor.header())
+                        .setHeader(header.get())
                         .setWindowMillis(NANOSECONDS.toMillis(sample.lengthNanos()))
                         .setNextMillis(NANOSECONDS.toMillis(sample.nextNanos()))
                         .build());
