@@ -54,9 +54,7 @@ public enum Row {
             run -> run.compare(1, false, Comparison::largeRange)),
     BACKUP("100 writers with a continuous backup, beside none", Scenarios::backup),
     CALLS("each call and command by one client, small and large", Scenarios::calls),
-    COUNTS(
-            "bytes, system calls, engine records and hot methods, in fixed batches",
-            Scenarios::counts),
+    COUNTS("bytes, system calls, engine records and hot methods", Scenarios::counts),
     WORKLOADS("puts, gets, leases and watches of 1 to 10,000 clients", Scenarios::workloads),
     RAFT_NODE(
             "commands through RaftNode, beside jraft",
