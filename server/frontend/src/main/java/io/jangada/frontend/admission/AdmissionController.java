@@ -1,14 +1,10 @@
 package io.jangada.frontend.admission;
 
-import io.jangada.frontend.memory.CallCounter;
 import io.jangada.frontend.memory.CallSlot;
-import io.jangada.node.internal.runtime.Agent;
-import io.jangada.node.internal.runtime.Clock;
 import io.netty.util.concurrent.EventExecutor;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
@@ -47,16 +43,24 @@ public final class AdmissionController {
     static final int SMALL_CALLS = 1024;
 
     /** The most calls beyond the limits; see {@link CallSlot#shareOf}. */
-    static final int RESERVE_CALLS = 64;
+    public static final int RESERVE_CALLS = 64;
 
-    private static final long UPDATE_INTERVAL_MILLIS = 100;
+    /** Loops with CPU to spare stay below this lag. */
+    private static final long LINGER_LAG_NANOS_MIN = 2_000_000;
+
+    private static final long LINGER_NANOS_MAX = 10_000_000;
 
     private final BooleanSupplier writesRejected;
-    private final CallCounter inFlight = new CallCounter();
+    private final CallSlot.Counter inFlight = new CallSlot.Counter();
+    private final CallSlot.Counter inReserve = new CallSlot.Counter();
     private final LongAdder rejected = new LongAdder();
-    private final ConcurrencyLimit limit = new ConcurrencyLimit();
-    private final WriteLinger linger = new WriteLinger();
-    private volatile int currentLimit = ConcurrencyLimit.MAX;
+
+    // Written by the sampler.
+    private final ConcurrencyLimit adaptiveLimit = new ConcurrencyLimit();
+    private long previousLagNanos;
+    private volatile long lingerNanos;
+    private volatile int limit = ConcurrencyLimit.MAX;
+
     private volatile @Nullable LagSampler sampler;
 
     /**
@@ -66,29 +70,19 @@ public final class AdmissionController {
         this.writesRejected = writesRejected;
     }
 
-    /**
-     * Returns the agent that adapts the limit to the lag of {@code loops}. Until it runs, the limit
-     * is at its maximum. The agent never blocks, and is {@link AutoCloseable}.
-     *
-     * @param wake asks for a turn of the agent
-     */
-    public Agent monitor(Iterable<EventExecutor> loops, Clock clock, Runnable wake) {
-        LagSampler started =
-                new LagSampler(
-                        loops,
-                        clock,
-                        Duration.ofMillis(UPDATE_INTERVAL_MILLIS),
-                        wake,
-                        this::updateLimit);
-        sampler = started;
-        return started;
+    /** Adapts the limit to the lag of {@code loops}, which {@code observer} samples. */
+    public void monitor(Iterable<EventExecutor> loops, EventExecutor observer) {
+        sampler = new LagSampler(loops, observer, this::updateLimit);
     }
 
     /** Returns whether the limit is below its maximum, so that it needs further samples. */
     boolean updateLimit(long lagNanos) {
-        linger.update(lagNanos);
-        currentLimit = limit.update(lagNanos, inFlight.calls());
-        return currentLimit < ConcurrencyLimit.MAX;
+        // A single late sample is usually a garbage collection.
+        long lasting = Math.min(previousLagNanos, lagNanos);
+        previousLagNanos = lagNanos;
+        lingerNanos = lasting < LINGER_LAG_NANOS_MIN ? 0 : Math.min(2 * lasting, LINGER_NANOS_MAX);
+        limit = adaptiveLimit.update(lagNanos, inFlight());
+        return limit < ConcurrencyLimit.MAX;
     }
 
     /** Counts a call that has its slot as in flight, or counts its rejection and returns false. */
@@ -96,9 +90,14 @@ public final class AdmissionController {
         if (kind == Kind.UNLIMITED) {
             return true;
         }
-        boolean open = kind == Kind.READ || !writesRejected.getAsBoolean();
-        if (!(open && inFlight.tryAdd(call, currentLimit, SMALL_CALLS))
-                && !inFlight.tryAddToReserve(call, RESERVE_CALLS)) {
+        int calls = inFlight.calls().get();
+        long smallCalls = calls + inFlight.excessBytes().get() / CallSlot.SMALL_REQUEST_BYTES;
+        if ((calls < limit || smallCalls < SMALL_CALLS)
+                && (kind == Kind.READ || !writesRejected.getAsBoolean())) {
+            call.countIn(inFlight);
+        } else if (inReserve.calls().get() < call.shareOf(RESERVE_CALLS)) {
+            call.countIn(inReserve);
+        } else {
             rejected.increment();
             return false;
         }
@@ -110,7 +109,7 @@ public final class AdmissionController {
     }
 
     int inFlight() {
-        return inFlight.calls();
+        return inFlight.calls().get() + inReserve.calls().get();
     }
 
     /** Returns the number of calls rejected since the start. */
@@ -118,13 +117,17 @@ public final class AdmissionController {
         return rejected.sum();
     }
 
-    /** Returns how long writes may wait for the batch in flight; see {@link WriteLinger}. */
+    /**
+     * Returns how long writes may wait for the batch in flight. A batch costs every member its
+     * messages and its fsync, however small it is. A member that is short of CPU thus answers
+     * sooner with fewer batches, whereas any other would only wait.
+     */
     public long lingerNanos() {
-        return linger.nanos();
+        return lingerNanos;
     }
 
     /** Returns the current limit on calls in flight. */
     public int limit() {
-        return currentLimit;
+        return limit;
     }
 }

@@ -1,82 +1,90 @@
 package io.jangada.frontend.admission;
 
-import io.jangada.node.internal.runtime.Agent;
-import io.jangada.node.internal.runtime.Clock;
-import io.jangada.node.internal.thread.CoalescingTimer;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.netty.util.concurrent.EventExecutor;
 
-import org.jspecify.annotations.Nullable;
-
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 
 /**
- * Reports the lag of event loops at a fixed interval while calls arrive. A member without calls has
- * no probes and no samples, so its loops and this agent sleep.
+ * Reports how late event loops run their scheduled tasks, at a fixed interval while calls arrive. A
+ * member without calls has no probes and no samples, so its threads sleep. Thread-safe.
  */
-final class LagSampler implements Agent, AutoCloseable {
-    private final Iterable<EventExecutor> loops;
+final class LagSampler {
+    static final long PROBE_NANOS = 20_000_000;
+    static final long SAMPLE_NANOS = 100_000_000;
+
+    private final Iterable<? extends EventExecutor> loops;
+    private final EventExecutor observer;
     private final LongPredicate listener;
-    private final CoalescingTimer timer;
-    private @Nullable EventLoopLag probes;
+
+    /** Guarded by this. */
+    private final List<Probe> probes = new ArrayList<>();
 
     /** Whether a call has arrived since the last sample. */
     volatile boolean busy;
 
     /**
-     * @param listener receives each sample in nanoseconds, and returns whether it needs another one
-     *     even if no call arrives
+     * @param observer takes the samples, also while the loops are stuck
+     * @param listener receives the largest lag since the previous sample, in nanoseconds, and
+     *     returns whether it needs another one even if no call arrives
      */
     LagSampler(
-            Iterable<EventExecutor> loops,
-            Clock clock,
-            Duration interval,
-            Runnable wake,
+            Iterable<? extends EventExecutor> loops,
+            EventExecutor observer,
             LongPredicate listener) {
         this.loops = loops;
+        this.observer = observer;
         this.listener = listener;
-        this.timer = new CoalescingTimer(clock, interval, wake, this::sample);
     }
 
-    /** Called for a call that finds it not {@link #busy}, on any thread. */
-    void markBusy() {
+    /** Called for a call that finds it not {@link #busy}. */
+    synchronized void markBusy() {
         busy = true;
-        timer.request();
-    }
-
-    @Override
-    public boolean doWork() {
-        if (probes == null && timer.isRequested()) {
-            busy = false;
-            probes = new EventLoopLag(loops);
+        if (probes.isEmpty()) {
+            loops.forEach(loop -> probes.add(new Probe(loop)));
+            Future<?> _ = observer.schedule(this::sample, SAMPLE_NANOS, NANOSECONDS);
         }
-        return timer.doWork();
     }
 
-    private void sample() {
-        boolean wasBusy = busy;
+    /** A loop that is behind with its probe may have unread calls. */
+    private synchronized void sample() {
+        long now = observer.ticker().nanoTime();
+        long lagNanos = 0;
+        boolean goesOn = busy;
         busy = false;
-        if (probes == null
-                || listener.test(probes.takeMaxLagNanos())
-                || wasBusy
-                || probes.isLate()) {
-            timer.request();
+        for (Probe probe : probes) {
+            long overdueNanos =
+                    probe.timer.isDone() ? 0 : now - probe.dueNanos; // The loop may end.
+            lagNanos = Math.max(lagNanos, Math.max(overdueNanos, probe.lagNanos.getAndSet(0)));
+            goesOn |= overdueNanos > PROBE_NANOS;
+        }
+        if (listener.test(lagNanos) || goesOn) {
+            Future<?> _ = observer.schedule(this::sample, SAMPLE_NANOS, NANOSECONDS);
         } else {
-            close();
+            probes.forEach(probe -> probe.timer.cancel(false));
+            probes.clear();
         }
     }
 
-    @Override
-    public long patience(long usual) {
-        return timer.patience(usual);
-    }
+    private final class Probe implements Runnable {
+        final AtomicLong lagNanos = new AtomicLong();
+        final Future<?> timer;
+        volatile long dueNanos = observer.ticker().nanoTime() + PROBE_NANOS;
 
-    /** Stops the probes. */
-    @Override
-    public void close() {
-        if (probes != null) {
-            probes.close();
-            probes = null;
+        Probe(EventExecutor loop) {
+            timer = loop.scheduleWithFixedDelay(this, PROBE_NANOS, PROBE_NANOS, NANOSECONDS);
+        }
+
+        @Override
+        public void run() {
+            long now = observer.ticker().nanoTime();
+            lagNanos.accumulateAndGet(now - dueNanos, Math::max);
+            dueNanos = now + PROBE_NANOS;
         }
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.frontend.http;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.ClientMemory;
+import io.jangada.frontend.memory.MemoryKind;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -75,7 +76,7 @@ final class ClientConnection {
         this.refusals = server.refusals;
         this.youngExchanges =
                 server.youngExchanges.computeIfAbsent(channel.eventLoop(), YoungExchanges::new);
-        this.memory = table.account().newClient();
+        this.memory = table.account.newClient();
         this.stalls = new StallMonitor(channel.eventLoop(), memory);
         this.channel = channel;
         this.handler = handler;
@@ -83,7 +84,10 @@ final class ClientConnection {
         this.address = addressOf(channel);
         CallSlot owner = new CallSlot(memory, channel.eventLoop());
         this.entry =
-                table.add(server, owner.memory(), () -> channel.eventLoop().execute(this::evict));
+                table.add(
+                        server,
+                        owner.memory().newReservation(MemoryKind.CONNECTIONS),
+                        () -> channel.eventLoop().execute(this::evict));
         this.meter = new ConnectionMeter(this, owner);
         ChannelFuture _ = channel.closeFuture().addListener(_ -> table.remove(entry));
     }
@@ -126,11 +130,7 @@ final class ClientConnection {
         ChannelFuture _ = channel.closeFuture().addListener(_ -> table.certificates.remove(chain));
     }
 
-    /** Serves an admitted call. The connection first leaves the reserve if it can. */
     void handle(HttpExchange exchange) {
-        if (entry.isInReserve()) {
-            boolean _ = table.tryCharge(entry);
-        }
         handler.handle(exchange);
     }
 

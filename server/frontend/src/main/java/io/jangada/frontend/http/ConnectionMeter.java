@@ -83,13 +83,10 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private final Transfer transfer;
     private final List<UndecodedInput> inputs = new ArrayList<>(4);
     private Protocol protocol = _ -> false; // ProtocolDetector has a timeout.
-    private long fixedBytes;
+    private long heapBytes;
+    private long nativeBytes;
     private long tableBytes;
     private long bufferBytes;
-
-    /** Heap that {@link #fixedBytes} covers, and that the connection does not take. */
-    private long prepaidBytes;
-
     private long undecodedBytes;
     private long receivedBytes;
     private long unsentBytes;
@@ -105,35 +102,29 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         this.transfer = new Transfer(connection.stalls, owner, connection::evict);
     }
 
-    /** Charges memory that lasts as long as the connection. If it fails, the connection closes. */
+    /**
+     * Charges heap that lasts as long as the connection. If it fails, the connection closes. The
+     * account bounds the heap and the native memory at once, so the larger of the two counts.
+     */
     boolean tryGrow(long bytes) {
-        long covered = Math.min(bytes, prepaidBytes);
-        prepaidBytes -= covered;
-        fixedBytes += bytes - covered;
-        connection.table.resize(connection.entry, fixedBytes, bufferBytes);
+        heapBytes += bytes;
+        connection.table.resize(connection.entry, Math.max(heapBytes, nativeBytes), bufferBytes);
         return !connection.entry.isEvicted();
     }
 
-    /**
-     * Like {@link #tryGrow}, for a TLS engine. The account bounds the heap and the native memory at
-     * once, so a connection is charged the larger of its shares of the two, and not their sum.
-     */
+    /** Like {@link #tryGrow}, for a TLS engine. */
     boolean tryAddTls(SSLEngine engine) {
-        if (!(engine instanceof ReferenceCounted)) {
-            return tryGrow(JDK_TLS_BYTES);
-        }
-        long growth = DIRECT_WEIGHT * BORINGSSL_NATIVE_BYTES - fixedBytes;
-        boolean charged = tryGrow(growth);
-        prepaidBytes = growth - BORINGSSL_HEAP_BYTES;
-        return charged;
+        boolean isNative = engine instanceof ReferenceCounted;
+        nativeBytes = isNative ? DIRECT_WEIGHT * BORINGSSL_NATIVE_BYTES : 0;
+        return tryGrow(isNative ? BORINGSSL_HEAP_BYTES : JDK_TLS_BYTES);
     }
 
-    /** Like {@link #tryGrow}, for the last layer. The calls get the heap that is still prepaid. */
+    /** Like {@link #tryGrow}, for the last layer. The calls get what is charged beyond the heap. */
     boolean tryAddProtocol(long bytes) {
-        boolean charged = tryGrow(bytes);
+        long prepaidBytes = Math.max(0, nativeBytes - heapBytes - bytes);
+        nativeBytes = 0;
         connection.memory.prepayStreams(prepaidBytes);
-        prepaidBytes = 0;
-        return charged;
+        return tryGrow(bytes + prepaidBytes);
     }
 
     /** Includes a handler that was just added to the pipeline, behind those included so far. */
@@ -260,11 +251,6 @@ final class ConnectionMeter extends ChannelDuplexHandler {
         SslHandler tls = connection.tls;
         long handshakeBytes = tls == null || tls.handshakeFuture().isDone() ? 0 : receivedBytes;
         long tableGrowth = protocol.tableBytes() - tableBytes;
-        if (tableGrowth != 0) {
-            tableBytes += tableGrowth;
-            fixedBytes += tableGrowth;
-            connection.table.resizeInUse(connection.entry, fixedBytes);
-        }
         long bytes =
                 undecodedBytes
                         + protocol.partialBytes()
@@ -272,9 +258,10 @@ final class ConnectionMeter extends ChannelDuplexHandler {
                                 ? 0
                                 : HANDSHAKE_BYTES + HANDSHAKE_WEIGHT * handshakeBytes)
                         + unsentBytes;
-        if (bytes != bufferBytes) {
+        if (tableGrowth != 0 || bytes != bufferBytes) {
+            tableBytes += tableGrowth;
             bufferBytes = bytes;
-            connection.table.resize(connection.entry, fixedBytes, bytes);
+            boolean _ = tryGrow(tableGrowth);
         }
         boolean awaitsClient =
                 protocol.awaitsInput(undecodedBytes > 0)

@@ -1,12 +1,12 @@
 package io.jangada.frontend.http;
 
-import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 
+import java.util.Comparator;
 import java.util.LinkedHashSet;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
@@ -29,52 +29,53 @@ public final class ConnectionTable {
     /** A connection counts as used for this long after a call, so silent ones go before it. */
     private static final long RECENT_CALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** See {@link #trimUnused}. */
+    /** Unused connections leave this much, or a quarter, to leases and watchers. */
     private static final long SPARED_BYTES_MAX = 6 << 20;
 
     private static final int EVICTED = Integer.MIN_VALUE / 2;
 
-    private final MemoryAccount account;
+    final MemoryAccount account;
     final ClientCertificates certificates;
 
     // Guarded by this. Each set is in the order of insertion.
-    private final Set<Entry> regular = new LinkedHashSet<>();
-    private final Set<Entry> inReserve = new LinkedHashSet<>();
-    private final Set<Entry> buffering = new LinkedHashSet<>();
+    private final SequencedSet<Entry> regular = new LinkedHashSet<>();
+    private final SequencedSet<Entry> reserved = new LinkedHashSet<>();
+    private final SequencedSet<Entry> buffering = new LinkedHashSet<>();
     private long totalBufferBytes;
     private long nextNumber;
 
     /** One connection. Its methods belong to the connection's event loop. */
-    static final class Entry {
+    final class Entry {
         private final HttpServer server;
-        private final long number;
-        private final Reservation ordinary;
-        private final Reservation reserve;
+        private final Reservation memory;
         private final Runnable onEvicted;
+        private final long number = nextNumber++;
+
+        /** Negative once the connection is evicted. */
         private final AtomicInteger calls = new AtomicInteger();
+
         private volatile long usedUntilNanos = System.nanoTime();
         private boolean served;
 
         // Written under the table's lock.
-        private volatile boolean evicted;
-        private volatile boolean inReserve;
-
-        // Guarded by the table.
+        private boolean inReserve;
         private long fixedBytes;
         private long bufferBytes;
 
-        private Entry(HttpServer server, long number, CallMemory owner, Runnable onEvicted) {
+        private Entry(HttpServer server, Reservation memory, Runnable onEvicted) {
             this.server = server;
-            this.number = number;
-            this.ordinary = owner.newReservation(MemoryKind.CONNECTIONS);
-            this.reserve = owner.newReservation(MemoryKind.RESERVE);
+            this.memory = memory;
             this.onEvicted = onEvicted;
         }
 
         /** Returns false if the connection was evicted, and is about to close. */
         boolean tryBeginCall() {
             served = true;
-            return calls.incrementAndGet() > 0;
+            boolean begun = calls.incrementAndGet() > 0;
+            if (begun && inReserve) {
+                boolean _ = tryCharge(this);
+            }
+            return begun;
         }
 
         void endCall() {
@@ -89,21 +90,13 @@ public final class ConnectionTable {
         }
 
         boolean isEvicted() {
-            return evicted;
-        }
-
-        boolean isInReserve() {
-            return inReserve;
+            return calls.get() < 0;
         }
     }
 
     public ConnectionTable(MemoryAccount account) {
         this.account = account;
         this.certificates = new ClientCertificates(account);
-    }
-
-    MemoryAccount account() {
-        return account;
     }
 
     /** Returns whether further connections take memory that other kinds could use. */
@@ -117,24 +110,23 @@ public final class ConnectionTable {
      *
      * @param onEvicted runs on any thread, and must only hand over to the event loop
      */
-    synchronized Entry add(HttpServer server, CallMemory owner, Runnable onEvicted) {
-        Entry entry = new Entry(server, nextNumber++, owner, onEvicted);
+    synchronized Entry add(HttpServer server, Reservation memory, Runnable onEvicted) {
+        Entry entry = new Entry(server, memory, onEvicted);
         regular.add(entry);
         return entry;
     }
 
     synchronized void remove(Entry entry) {
         entry.calls.set(EVICTED);
-        entry.evicted = true;
         regular.remove(entry);
-        inReserve.remove(entry);
+        reserved.remove(entry);
         setBufferBytes(entry, 0);
-        entry.ordinary.close();
-        entry.reserve.close();
+        entry.memory.close();
     }
 
     /**
-     * Sets what a connection holds, or evicts it.
+     * Sets what a connection holds, or evicts it. One that has served a call may overdraw, because
+     * the reserve would soon displace it.
      *
      * @param fixedBytes what it keeps until it closes
      * @param bufferBytes what it keeps until its client sends or reads more
@@ -144,88 +136,64 @@ public final class ConnectionTable {
             return;
         }
         boolean fixedGrows = fixedBytes > entry.fixedBytes;
+        long bytes = fixedBytes + bufferBytes;
         entry.fixedBytes = fixedBytes;
         setBufferBytes(entry, bufferBytes);
-        if (tryCharge(entry)) {
+        if (tryCharge(entry) || entry.isEvicted()) {
             return;
         }
-        if (fixedGrows || !entry.served || entry.isInReserve()) {
-            chargeReserve(entry);
+        if (entry.served && !entry.inReserve && (!fixedGrows || entry.memory.tryOverdraw(bytes))) {
+            entry.memory.forceResize(bytes); // tryCharge has bounded the sum of all buffers.
         } else {
-            // The bytes have arrived, and tryCharge has bounded the sum of such overdrafts.
-            entry.ordinary.forceResize(fixedBytes + bufferBytes);
-        }
-    }
-
-    /**
-     * Sets what a connection keeps until it closes, after its calls have changed that. The reserve
-     * would soon displace the connection, so it may overdraw instead.
-     */
-    synchronized void resizeInUse(Entry entry, long fixedBytes) {
-        if (entry.isEvicted()) {
-            return;
-        }
-        entry.fixedBytes = fixedBytes;
-        if (!tryCharge(entry)
-                && (entry.isInReserve()
-                        || !entry.ordinary.tryOverdraw(fixedBytes + entry.bufferBytes))) {
-            chargeReserve(entry);
+            chargeReserve(entry, bytes);
         }
     }
 
     /** Charges a connection as an ordinary one, if others can make room for it. */
-    synchronized boolean tryCharge(Entry entry) {
+    private synchronized boolean tryCharge(Entry entry) {
         long bytes = entry.fixedBytes + entry.bufferBytes;
-        if (bytes > entry.ordinary.bytes()) {
+        if (entry.inReserve || bytes > entry.memory.bytes()) {
             trimUnused(entry);
         }
-        while (!entry.ordinary.tryResize(bytes)) {
+        while (!entry.memory.tryResizeAs(MemoryKind.CONNECTIONS, bytes)) {
             account.reportShortage(MemoryKind.CONNECTIONS);
             if (!evictIdle(regular, other -> !other.equals(entry)) && !evictOldestBuffers()) {
                 return false;
             }
         }
-        if (inReserve.remove(entry)) {
+        if (reserved.remove(entry)) {
             entry.inReserve = false;
-            entry.reserve.clear();
             regular.add(entry);
         }
         return true;
     }
 
-    /** Unused connections leave some room to leases and watchers. */
     private void trimUnused(Entry growing) {
         long bytesMax = account.bytesMax(MemoryKind.CONNECTIONS);
         bytesMax -= Math.min(bytesMax / 4, SPARED_BYTES_MAX);
-        while (account.usedBytes(MemoryKind.CONNECTIONS) > bytesMax) {
-            long now = System.nanoTime();
-            if (!evictIdle(
-                    regular,
-                    other ->
-                            !other.equals(growing)
-                                    && other.usedUntilNanos - now <= 0
-                                    && other.number < nextNumber - UNTRIMMED_CONNECTIONS)) {
-                return;
-            }
+        Predicate<Entry> unused =
+                other ->
+                        !other.equals(growing)
+                                && other.number < nextNumber - UNTRIMMED_CONNECTIONS
+                                && other.usedUntilNanos - System.nanoTime() <= 0;
+        while (account.usedBytes(MemoryKind.CONNECTIONS) > bytesMax && evictIdle(regular, unused)) {
             account.reportShortage(MemoryKind.CONNECTIONS);
         }
     }
 
     /** Connections take half of the reserve at most, because renewals and probes need it too. */
-    private void chargeReserve(Entry entry) {
-        long bytes = entry.fixedBytes + entry.bufferBytes;
+    private void chargeReserve(Entry entry, long bytes) {
         long bytesMax = account.guaranteedBytes(MemoryKind.RESERVE) / 2;
-        if (bytes > bytesMax / 2 || !entry.reserve.tryResize(bytes)) {
+        if (bytes > bytesMax / 2 || !entry.memory.tryResizeAs(MemoryKind.RESERVE, bytes)) {
             evict(entry);
             return;
         }
-        entry.ordinary.clear();
         regular.remove(entry);
-        inReserve.add(entry);
+        reserved.add(entry);
         entry.inReserve = true;
-        while (inReserve.stream().mapToLong(each -> each.reserve.bytes()).sum() > bytesMax) {
-            if (!evictIdle(inReserve, _ -> true)) {
-                evict(inReserve.iterator().next());
+        while (reserved.stream().mapToLong(each -> each.memory.bytes()).sum() > bytesMax) {
+            if (!evictIdle(reserved, _ -> true)) {
+                evict(reserved.getFirst());
             }
         }
     }
@@ -235,25 +203,22 @@ public final class ConnectionTable {
         return evictIdle(regular, entry -> entry.server.equals(server));
     }
 
-    private boolean evictIdle(Set<Entry> candidates, Predicate<Entry> eligible) {
-        while (true) {
-            Entry oldest = null;
-            for (Entry entry : candidates) {
-                if (!entry.hasCalls()
-                        && entry.number < nextNumber - PROTECTED_CONNECTIONS
-                        && (oldest == null || entry.usedUntilNanos - oldest.usedUntilNanos < 0)
-                        && eligible.test(entry)) {
-                    oldest = entry;
-                }
-            }
-            if (oldest == null) {
-                return false;
-            }
-            if (oldest.calls.compareAndSet(0, EVICTED)) {
-                evict(oldest);
-                return true;
-            }
+    /** Returns false if there is no candidate. One that has just begun a call is spared. */
+    private boolean evictIdle(SequencedSet<Entry> candidates, Predicate<Entry> eligible) {
+        long now = System.nanoTime();
+        Entry oldest =
+                candidates.stream()
+                        .filter(each ->
+                                !each.hasCalls()
+                                        && each.number < nextNumber - PROTECTED_CONNECTIONS)
+                        .filter(eligible)
+                        .min(Comparator.comparingLong(each -> each.usedUntilNanos - now))
+                        .orElse(null);
+        if (oldest != null && oldest.calls.compareAndSet(0, EVICTED)) {
+            evict(oldest);
+            return true;
         }
+        return oldest != null && evictIdle(candidates, eligible);
     }
 
     /** Every busy client has a partial frame now and then, so some buffers are always allowed. */
@@ -261,7 +226,7 @@ public final class ConnectionTable {
         if (totalBufferBytes <= account.guaranteedBytes(MemoryKind.CONNECTIONS)) {
             return false;
         }
-        evict(buffering.iterator().next());
+        evict(buffering.getFirst());
         return true;
     }
 

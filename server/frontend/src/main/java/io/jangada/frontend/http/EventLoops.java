@@ -34,7 +34,7 @@ public final class EventLoops {
     private static final String ABSTRACT_NAMESPACE = "\0";
 
     /** A thread of its own keeps accepting while the other loops are busy. */
-    static final EventLoopGroup ACCEPTOR = newGroup(1, "jangada-accept");
+    public static final EventLoopGroup ACCEPTOR = newGroup(1, "jangada-accept");
 
     /** The loops never block, so more than one per core would only add wake-ups. */
     private static final EventLoopGroup CONNECTIONS =

@@ -1,7 +1,6 @@
 package io.jangada.frontend.http;
 
 import io.jangada.frontend.admission.AcceptThrottle;
-import io.jangada.frontend.admission.SocketLimit;
 import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.frontend.tls.SslHandlerFactory;
 import io.netty.bootstrap.ServerBootstrap;
@@ -70,7 +69,7 @@ public final class HttpServer implements AutoCloseable {
     }
 
     private final Settings settings;
-    private final SocketLimit socketLimit;
+    private final AcceptThrottle throttle;
     private final ConnectionTable table;
     private final HttpHandler handler;
     final RefusalListener refusals;
@@ -96,7 +95,7 @@ public final class HttpServer implements AutoCloseable {
         this.refusals = refusals;
         this.table = table;
         this.settings = settings;
-        this.socketLimit = new SocketLimit(settings.connectionsMax() + CLOSING_SOCKETS_MAX);
+        this.throttle = new AcceptThrottle(settings.connectionsMax() + CLOSING_SOCKETS_MAX);
         this.handler = handler;
         this.http2Settings = Http2Handler.newSettings(settings.streamsMax());
         this.compactHttp2Settings =
@@ -110,7 +109,7 @@ public final class HttpServer implements AutoCloseable {
                 new ServerBootstrap()
                         .group(EventLoops.ACCEPTOR, EventLoops.connections())
                         .channelFactory(sockets)
-                        .handler(new AcceptThrottle(socketLimit))
+                        .handler(throttle)
                         .childHandler(
                                 new ChannelInitializer<>() {
                                     @Override

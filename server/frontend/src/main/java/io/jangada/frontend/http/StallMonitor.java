@@ -1,7 +1,6 @@
 package io.jangada.frontend.http;
 
 import io.jangada.frontend.memory.ClientMemory;
-import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 
 import java.util.ArrayList;
@@ -15,10 +14,11 @@ import java.util.concurrent.TimeUnit;
  * Owned by the connection's event loop.
  */
 final class StallMonitor {
+    /** Smaller uploads count as this large, so that a trickle cannot keep many of them. */
+    private static final long UPLOAD_BYTES_MIN = 1 << 20;
+
     private final ScheduledExecutorService eventLoop;
-
     private final ClientMemory memory;
-
     private final ArrayList<Transfer> running = new ArrayList<>();
     private boolean scheduled;
     private long uploadStepBytes;
@@ -32,11 +32,6 @@ final class StallMonitor {
     /** Counts bytes of any request's body. */
     void advanceUploads(int bytes) {
         uploadStepBytes += bytes;
-    }
-
-    /** Returns whether the connection's uploads, taken as one transfer, make their steps. */
-    boolean hasUploadProgress(int stepSecondsMax) {
-        return uploadStepSeconds <= stepSecondsMax;
     }
 
     void add(Transfer transfer) {
@@ -58,13 +53,15 @@ final class StallMonitor {
     private void check() {
         scheduled = false;
         schedule();
-        if (uploadStepBytes > MemoryAccount.SMALL_BYTES_MAX
-                && uploadStepBytes > memory.usedBytes(MemoryKind.UPLOADS) / Transfer.STEPS) {
+        // The connection's uploads, taken as one transfer, make steps of their own.
+        long heldBytes = Math.max(UPLOAD_BYTES_MIN, memory.usedBytes(MemoryKind.UPLOADS));
+        if (uploadStepBytes
+                > heldBytes * Transfer.UPLOAD_STEP_SECONDS_MAX / Transfer.WHOLE_SECONDS) {
             uploadStepBytes = 0;
             uploadStepSeconds = 0;
         }
-        uploadStepSeconds++;
+        boolean uploadsMove = ++uploadStepSeconds <= Transfer.UPLOAD_STEP_SECONDS_MAX;
         running.trimToSize();
-        List.copyOf(running).forEach(Transfer::onSecondPassed);
+        List.copyOf(running).forEach(transfer -> transfer.onSecondPassed(uploadsMove));
     }
 }

@@ -14,11 +14,11 @@ public final class Transfer {
     /** How long it may take for one step while other calls lack the memory that it holds. */
     public static final int STEP_SECONDS_MAX = 3;
 
-    /** A step is this fraction of that memory, so a trickle cannot keep it either. */
-    static final int STEPS = 32;
+    /** The same for an upload. A call with etcdctl's timeout of 5 s waits no longer. */
+    static final int UPLOAD_STEP_SECONDS_MAX = 2;
 
-    /** Ends a stalled upload before a call with etcdctl's timeout of 5 s gives up waiting. */
-    static final int URGENT_STEP_SECONDS_MAX = 2;
+    /** The steps must move all of that memory in this time, so a trickle cannot keep it either. */
+    static final int WHOLE_SECONDS = 96;
 
     /** Ends the call or the connection of a transfer that has stalled. */
     interface Owner {
@@ -48,22 +48,9 @@ public final class Transfer {
         stepBytesMax = newStepBytesMax;
     }
 
-    /** See {@link #isBehindOtherUploads}. */
+    /** A client may send the requests of a connection one after another, as gRPC's C core does. */
     void markUpload() {
         upload = true;
-    }
-
-    /** A client may send the requests of a connection one after another, as gRPC's C core does. */
-    private boolean isBehindOtherUploads() {
-        return upload
-                && stepSeconds <= IDLE_SECONDS_MAX
-                && monitor.hasUploadProgress(stepSecondsMax());
-    }
-
-    private int stepSecondsMax() {
-        return upload && call.memory().blocksUrgentUpload()
-                ? URGENT_STEP_SECONDS_MAX
-                : STEP_SECONDS_MAX;
     }
 
     /** Starts or continues to wait for the client. Idempotent. */
@@ -99,17 +86,18 @@ public final class Transfer {
     }
 
     /** Seconds are counted, not measured, so that a pause of the member is no client's stall. */
-    void onSecondPassed() {
+    void onSecondPassed(boolean uploadsMove) {
         CallMemory memory = call.memory();
-        if (stepBytes >= stepBytesMax || stepBytes > memory.bytes() / STEPS) {
+        int stepSecondsMax = upload ? UPLOAD_STEP_SECONDS_MAX : STEP_SECONDS_MAX;
+        if (stepBytes >= stepBytesMax
+                || stepBytes > memory.bytes() * stepSecondsMax / WHOLE_SECONDS) {
             stepBytes = 0;
             stepSeconds = 0;
         }
-        idleSeconds++;
-        stepSeconds++;
-        boolean silent = idleSeconds > (memory.pinsHistory() ? IDLE_SECONDS_MAX : idleSecondsMax);
+        boolean silent = ++idleSeconds > (memory.pinsHistory() ? IDLE_SECONDS_MAX : idleSecondsMax);
         boolean blocksOthers =
-                stepSeconds > stepSecondsMax() && !isBehindOtherUploads() && memory.isContended();
+                ++stepSeconds > (upload && uploadsMove ? IDLE_SECONDS_MAX : stepSecondsMax)
+                        && memory.isContended();
         if (running && (silent || blocksOthers)) {
             complete();
             if (blocksOthers) {

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * ends. Thread-safe, except for the methods on admission, contention and the request, which belong
  * to the call's event loop.
  */
+@SuppressWarnings("EnumOrdinal") // The index is never stored.
 public final class CallMemory {
     /** A request or a response that takes no more than this is covered by its call. */
     public static final long INCLUDED_BYTES = 2 << 10;
@@ -27,8 +28,7 @@ public final class CallMemory {
     /** An encoded response is on the heap, and again in the socket's direct buffers. */
     public static final int RESPONSE_COPIES = 2;
 
-    /** An upload is urgent if its deadline lets it wait no longer than this. */
-    private static final long URGENT_WAIT_NANOS_MAX = TimeUnit.SECONDS.toNanos(6);
+    private static final int KINDS = MemoryKind.values().length;
 
     /** Receives the end of a wait on the call's event loop, unless the call has ended. */
     public interface WaitListener {
@@ -53,16 +53,14 @@ public final class CallMemory {
     // Guarded by this.
     private final List<Reservation> reservations = new ArrayList<>(2);
     private @Nullable Future<?> waitTimer;
-    private @Nullable Reservation response;
     private volatile boolean closed;
 
+    /** The call's own reservation of each kind, which may have moved to another kind since. */
+    private final @Nullable Reservation[] own = new Reservation[KINDS];
+
     // Owned by the event loop.
-    private @Nullable Reservation call;
     private boolean open;
     private @Nullable SharedHoldings shared;
-    private @Nullable Reservation backlog;
-    private @Nullable Reservation upload;
-    private @Nullable Reservation request;
     private @Nullable Reservation unsent;
     private boolean yieldsToOthers = true;
 
@@ -79,8 +77,11 @@ public final class CallMemory {
     }
 
     /** Returns an empty reservation that lasts as long as the call, so a stream must reuse it. */
-    public synchronized Reservation newReservation(MemoryKind kind) {
-        Reservation reservation = client().newReservation(kind);
+    public Reservation newReservation(MemoryKind kind) {
+        return adopt(client().newReservation(kind));
+    }
+
+    private synchronized Reservation adopt(Reservation reservation) {
         if (closed) {
             reservation.close();
         } else {
@@ -89,34 +90,52 @@ public final class CallMemory {
         return reservation;
     }
 
-    /** Reserves a call that has found no slot. */
-    boolean tryReserveCall() {
-        return tryReserveCall(MemoryKind.CALLS, slot.callBytes);
+    private synchronized Reservation own(MemoryKind kind) {
+        Reservation reservation = own[kind.ordinal()];
+        if (reservation == null) {
+            reservation = newReservation(kind);
+            own[kind.ordinal()] = reservation;
+        }
+        return reservation;
     }
 
-    private boolean tryReserveCall(MemoryKind kind, long bytes) {
-        if (call == null) {
-            call = newReservation(kind);
+    /** A pinned reservation stays charged. */
+    private synchronized void release(MemoryKind kind) {
+        Reservation held = own[kind.ordinal()];
+        if (held != null && reservations.contains(held)) {
+            held.clear();
         }
-        return tryResizeOrUseReserve(call, kind, bytes);
+    }
+
+    /** Reserves a call that has no slot, or gives it up. */
+    boolean tryReserveCall(MemoryKind kind, long bytes) {
+        return tryResizeOrUseReserve(own(MemoryKind.CALLS), kind, bytes);
     }
 
     /** A vital call leaves the reserve for quiet connections to others, because it has its own. */
     private boolean tryResizeOrUseReserve(Reservation reservation, MemoryKind kind, long bytes) {
-        if (reservation.tryResizeAs(kind, bytes)) {
-            return true;
-        }
-        MemoryAccount account = client().account();
-        long share = slot.shareOf(account.quietReserveBytes());
         boolean reserved =
-                slot.isVital()
-                        ? reservation.tryResizeAs(MemoryKind.RESERVE, bytes)
-                        : kind != MemoryKind.STREAMS
-                                && account.resizeInQuietReserve(reservation, bytes, share);
+                reservation.tryResizeAs(kind, bytes)
+                        || (slot.isVital()
+                                ? reservation.tryResizeAs(MemoryKind.RESERVE, bytes)
+                                : kind != MemoryKind.STREAMS
+                                        && tryQuietReserve(reservation, bytes));
         if (!reserved) {
-            account.reportShortage(kind);
+            client().account().reportShortage(kind);
         }
         return reserved;
+    }
+
+    /** Large backlogs get only part of the reserve, so that the rest still admits calls. */
+    private boolean tryQuietReserve(Reservation reservation, long bytes) {
+        Lane reserve = client().account().quietReserve;
+        long eighths = bytes > MemoryAccount.SMALL_BYTES_MAX / 4 ? 5 : 8;
+        long level =
+                Math.min(
+                        slot.shareOf(reserve.guaranteedBytes),
+                        reserve.guaranteedBytes / 8 * eighths);
+        return bytes <= MemoryAccount.SMALL_BYTES_MAX
+                && reservation.tryResizeIn(reserve, bytes, level);
     }
 
     /**
@@ -149,15 +168,13 @@ public final class CallMemory {
      * full. A call that stays open uses its own kind first, so that a full queue does not end it.
      */
     public boolean tryReserveBacklog(long bytes) {
-        long needed = bytes <= includedInputBytes() ? 0 : bytes;
-        if (needed == 0 && backlog == null) {
+        if (bytes <= includedInputBytes()) {
+            release(MemoryKind.BACKLOG);
             return true;
         }
-        if (backlog == null) {
-            backlog = newReservation(MemoryKind.BACKLOG);
-        }
-        return (open && backlog.tryResizeAs(MemoryKind.STREAMS, needed))
-                || tryResizeOrUseReserve(backlog, MemoryKind.BACKLOG, needed);
+        Reservation backlog = own(MemoryKind.BACKLOG);
+        return (open && backlog.tryResizeAs(MemoryKind.STREAMS, bytes))
+                || tryResizeOrUseReserve(backlog, MemoryKind.BACKLOG, bytes);
     }
 
     /**
@@ -165,83 +182,62 @@ public final class CallMemory {
      * be reserved in full, so that it never waits while it is partly read.
      */
     public boolean reserveUpload(long bytes, WaitListener listener) {
-        if (bytes <= includedInputBytes()) {
-            releaseUpload();
-            return true;
-        }
-        if (upload == null) {
-            upload = newReservation(MemoryKind.UPLOADS);
-            upload.urgent = slot.hasTimeout && waitNanosLeft() <= URGENT_WAIT_NANOS_MAX;
-        }
-        return resizeOrWait(upload, bytes, listener);
-    }
-
-    private long waitNanosLeft() {
-        return slot.waitEndNanos - System.nanoTime();
-    }
-
-    /** Returns whether a call with a short timeout waits for the memory of this call's upload. */
-    public boolean blocksUrgentUpload() {
-        return upload != null && client().account().hasUrgentWaiterBehind(upload);
+        return reserve(MemoryKind.UPLOADS, bytes > includedInputBytes() ? bytes : 0, listener);
     }
 
     /** Call this when the request is parsed or dropped. */
     public void releaseUpload() {
-        if (upload != null) {
-            upload.clear();
-        }
+        release(MemoryKind.UPLOADS);
     }
 
     /** Reserves a request that is about to be parsed, as {@link #resizeOrWait} does. */
     public boolean reserveRequest(long bytes, WaitListener listener) {
-        if (bytes <= INCLUDED_BYTES) {
-            releaseRequest();
-            return true;
-        }
-        if (request == null) {
-            request = newReservation(MemoryKind.REQUESTS);
-        }
-        return resizeOrWait(request, bytes, listener);
-    }
-
-    /** Returns what is reserved for the parsed request and its copies. */
-    public long requestBytes() {
-        return request == null ? 0 : request.bytes();
-    }
-
-    /** Keeps the request charged, even if the call ends, until the result has run. Any thread. */
-    public synchronized Runnable pinRequest() {
-        Reservation pinned = request;
-        return pinned != null && reservations.remove(pinned) ? () -> unpin(pinned) : () -> {};
-    }
-
-    private synchronized void unpin(Reservation pinned) {
-        if (closed) {
-            pinned.close();
-        } else {
-            reservations.add(pinned);
-        }
+        return reserve(MemoryKind.REQUESTS, bytes > INCLUDED_BYTES ? bytes : 0, listener);
     }
 
     /** Call this when the service is done with the request. A pinned request stays charged. */
     public void releaseRequest() {
-        if (request != null) {
-            clearIfOwned(request);
-        }
+        release(MemoryKind.REQUESTS);
     }
 
-    private synchronized void clearIfOwned(Reservation reservation) {
-        if (reservations.contains(reservation)) {
-            reservation.clear();
+    private boolean reserve(MemoryKind kind, long bytes, WaitListener listener) {
+        if (bytes == 0) {
+            release(kind);
         }
+        return bytes == 0 || resizeOrWait(own(kind), bytes, listener);
+    }
+
+    /** Returns what is reserved for the parsed request and its copies. */
+    public long requestBytes() {
+        return own(MemoryKind.REQUESTS).bytes();
+    }
+
+    /** Keeps the request charged, even if the call ends, until the result has run. Any thread. */
+    public Runnable pinRequest() {
+        return pin(MemoryKind.REQUESTS);
+    }
+
+    /**
+     * Keeps the call itself charged beyond its end, for work that cannot be cancelled and refers to
+     * it. Call it on the event loop, and run the result when that work is done.
+     */
+    public Runnable pinCall() {
+        if (slot.slotBytes == 0) {
+            return pin(MemoryKind.CALLS);
+        }
+        AtomicLong pinned = new AtomicLong(slot.slotBytes);
+        slot.slotBytes = 0;
+        return () -> client().account().freeSlotBytes.addAndGet(pinned.getAndSet(0));
+    }
+
+    private synchronized Runnable pin(MemoryKind kind) {
+        Reservation pinned = own[kind.ordinal()];
+        return pinned != null && reservations.remove(pinned) ? () -> adopt(pinned) : () -> {};
     }
 
     /** Returns the reservation of the call's response, which service and transport share. */
-    public synchronized Reservation response() {
-        if (response == null) {
-            response = newReservation(MemoryKind.RESPONSES);
-        }
-        return response;
+    public Reservation response() {
+        return own(MemoryKind.RESPONSES);
     }
 
     /**
@@ -273,7 +269,7 @@ public final class CallMemory {
     private synchronized long outputBytes() {
         long bytes = 0;
         for (Reservation reservation : reservations) {
-            MemoryKind kind = reservation.quota.kind;
+            MemoryKind kind = reservation.lane.kind;
             if (kind == MemoryKind.RESPONSES || kind == MemoryKind.EVENTS) {
                 bytes += reservation.bytes();
             }
@@ -304,7 +300,8 @@ public final class CallMemory {
         }
         reservation.deadlineListener = listener;
         if (waitTimer == null) {
-            waitTimer = slot.loop.schedule(this::giveUp, waitNanosLeft(), TimeUnit.NANOSECONDS);
+            waitTimer =
+                    slot.loop.schedule(this::giveUp, slot.waitNanosLeft(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -314,7 +311,7 @@ public final class CallMemory {
             WaitListener listener = reservation.deadlineListener;
             reservation.deadlineListener = null;
             if (listener != null && reservation.cancelWait()) {
-                client().account().reportShortage(reservation.quota.kind);
+                client().account().reportShortage(reservation.lane.kind);
                 endWait(listener, false);
             }
         }
@@ -328,19 +325,6 @@ public final class CallMemory {
     /** See {@link SharedHoldings#pinsHistory}. */
     public boolean pinsHistory() {
         return shared != null && shared.pinsHistory();
-    }
-
-    /**
-     * Keeps the call itself charged beyond its end, for work that cannot be cancelled and refers to
-     * it. Call it on the event loop, and run the result when that work is done.
-     */
-    public synchronized Runnable pinCall() {
-        if (call != null && call.bytes() > 0 && reservations.remove(call)) {
-            return call::close;
-        }
-        AtomicLong pinned = new AtomicLong(slot.slotBytes);
-        slot.slotBytes = 0;
-        return () -> client().account().freeSlotBytes.addAndGet(pinned.getAndSet(0));
     }
 
     /** Returns what the call holds, of all kinds. */
@@ -369,7 +353,7 @@ public final class CallMemory {
     public synchronized void reportContention() {
         reservations.stream()
                 .max(Comparator.comparingLong(Reservation::bytes))
-                .ifPresent(largest -> client().account().reportShortage(largest.quota.kind));
+                .ifPresent(largest -> client().account().reportShortage(largest.lane.kind));
     }
 
     /**
@@ -378,9 +362,10 @@ public final class CallMemory {
      * too.
      */
     public synchronized boolean isContended(Reservation held) {
-        return (held.equals(response) && slot.waitsForConnection())
-                ? held.isContendedByOtherClients()
-                : held.isContended();
+        boolean waits =
+                held.equals(own[MemoryKind.RESPONSES.ordinal()]) && slot.waitsForConnection();
+        return held.bytes() > 0
+                && client().account().isContended(held.lane, waits ? client() : null);
     }
 
     synchronized void close() {

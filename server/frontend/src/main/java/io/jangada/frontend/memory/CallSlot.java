@@ -3,6 +3,8 @@ package io.jangada.frontend.memory;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The admission of one call. The object that carries the call extends this class, so a call with a
@@ -13,10 +15,24 @@ public class CallSlot {
     /** Up to this request size, the fixed cost of a call outweighs the cost of its bytes. */
     public static final int SMALL_REQUEST_BYTES = 384;
 
+    /** A connection with more calls in flight is not quiet. */
+    static final int QUIET_CALLS_MAX = 4;
+
     /** A transport that can make a call smaller when it stays open. */
     public interface Compactable {
         /** Drops what only the start of the call needs, and returns the heap of the rest. */
         long compact();
+    }
+
+    /**
+     * The calls in flight that one limit applies to.
+     *
+     * @param excessBytes what their requests have beyond {@link #SMALL_REQUEST_BYTES} each
+     */
+    public record Counter(AtomicInteger calls, AtomicLong excessBytes) {
+        public Counter() {
+            this(new AtomicInteger(), new AtomicLong());
+        }
     }
 
     final ClientMemory client;
@@ -29,8 +45,7 @@ public class CallSlot {
     int slotBytes;
 
     @Nullable Compactable transport;
-    @Nullable CallCounter counter;
-    boolean countedInReserve;
+    private @Nullable Counter counter;
     private int excessRequestBytes;
 
     // Set before another thread sees the call.
@@ -38,7 +53,7 @@ public class CallSlot {
     long waitEndNanos;
 
     private boolean admitted;
-    private volatile boolean inFlight;
+    private boolean inFlight;
     private volatile boolean released;
     private volatile @Nullable CallMemory memory;
 
@@ -65,17 +80,16 @@ public class CallSlot {
      */
     public final boolean tryTakeSlot(long headerBytes) {
         callBytes += (int) headerBytes;
-        slotBytes = callBytes;
         inFlight = true;
-        client.callsInFlight.incrementAndGet();
-        admitted = client.account().freeSlotBytes.addAndGet(-slotBytes) >= 0 || tryReserveInstead();
+        client.callsInFlight++;
+        admitted = client.account().freeSlotBytes.addAndGet(-callBytes) >= 0;
+        if (admitted) {
+            slotBytes = callBytes;
+        } else {
+            client.account().freeSlotBytes.addAndGet(callBytes);
+            admitted = memory().tryReserveCall(MemoryKind.CALLS, callBytes);
+        }
         return admitted;
-    }
-
-    private boolean tryReserveInstead() {
-        client.account().freeSlotBytes.addAndGet(slotBytes);
-        slotBytes = 0;
-        return memory().tryReserveCall();
     }
 
     /** Releases all that the call holds, unless it is pinned. Idempotent. */
@@ -94,16 +108,19 @@ public class CallSlot {
         if (inFlight) {
             inFlight = false;
             client.established |= admitted;
-            client.callsInFlight.decrementAndGet();
+            client.callsInFlight--;
             client.account().freeSlotBytes.addAndGet(slotBytes);
             slotBytes = 0;
         }
     }
 
-    /**
-     * Counts the length of the request for the call's {@link CallCounter}. The account paces large
-     * requests, so they are no reason to shed other calls.
-     */
+    /** Counts the call until it ends, stays open or {@linkplain #stopCounting stops counting}. */
+    public final void countIn(Counter inFlightCalls) {
+        counter = inFlightCalls;
+        counter.calls.incrementAndGet();
+    }
+
+    /** The account paces large requests, so they are no reason to shed other calls. */
     public final void countRequest(int bytes) {
         int growth = bytes - SMALL_REQUEST_BYTES - excessRequestBytes;
         if (bytes > MemoryAccount.SMALL_BYTES_MAX) {
@@ -114,28 +131,28 @@ public class CallSlot {
         }
     }
 
-    /** Takes the call out of its {@link CallCounter}, so that a slow client blocks no others. */
+    /** Takes the call out of its {@link Counter}, so that a slow client blocks no others. */
     public final void stopCounting() {
-        if (counter == null) {
-            return;
+        if (counter != null) {
+            counter.calls.decrementAndGet();
+            if (excessRequestBytes > 0) {
+                counter.excessBytes.addAndGet(-excessRequestBytes);
+            }
+            counter = null;
         }
-        counter.calls.decrementAndGet();
-        if (excessRequestBytes > 0) {
-            counter.excessBytes.addAndGet(-excessRequestBytes);
-        }
-        if (countedInReserve) {
-            counter.callsInReserve.decrementAndGet();
-        }
-        counter = null;
     }
 
     /**
-     * Returns the level up to which this call may fill the reserve of a limit that is reached. It
-     * is 0 if its connection has many calls in flight, or if the call stays open or has ended.
-     * Thread-safe.
+     * Returns the level up to which this call may fill the reserve for quiet connections, which
+     * each limit that refuses calls has. The more calls its connection has in flight, the lower it
+     * is. A new connection counts one call more, because a client can spread a flood over new
+     * connections. A call that stays open or has ended gets nothing.
      */
     public final long shareOf(long reserve) {
-        return inFlight ? client.shareOf(reserve) : 0;
+        int calls = Math.max(1, client.callsInFlight);
+        return inFlight && calls <= QUIET_CALLS_MAX
+                ? reserve / (client.established ? calls : calls + 1)
+                : 0;
     }
 
     /**
@@ -149,7 +166,12 @@ public class CallSlot {
 
     /** Returns false once the call has ended, or its timeout ends its waits. Thread-safe. */
     public final boolean mayWait() {
-        return !released && (!hasTimeout || System.nanoTime() - waitEndNanos < 0);
+        return !released && waitNanosLeft() > 0;
+    }
+
+    /** Returns for how long the call may still wait. */
+    public final long waitNanosLeft() {
+        return hasTimeout ? waitEndNanos - System.nanoTime() : Long.MAX_VALUE;
     }
 
     /** Sets the transport that {@link CallMemory#tryStayOpen} compacts. */
@@ -157,15 +179,15 @@ public class CallSlot {
         transport = compactable;
     }
 
-    /** Returns false if the call holds nothing but its slot. Thread-safe. */
-    public final boolean hasMemory() {
-        return memory != null;
-    }
-
     /** Returns the owner of what the call holds beyond its slot. Thread-safe. */
     public final CallMemory memory() {
         CallMemory existing = memory;
         return existing != null ? existing : createMemory();
+    }
+
+    /** Returns false if the call holds nothing but its slot. Thread-safe. */
+    public final boolean hasMemory() {
+        return memory != null;
     }
 
     private synchronized CallMemory createMemory() {

@@ -142,7 +142,40 @@ public record MemoryBudget(
 
     /** The part of the heap that is in the {@link MemoryAccount}. */
     public long accountBytes() {
-        return bytesOf(HeapShare.ACCOUNT);
+        return Math.clamp(heapBytes - UNACCOUNTED_BYTES_MIN, heapBytes / 8 * 3, heapBytes / 2);
+    }
+
+    /** The part of the heap for the objects of an idle member. */
+    public long memberBytes() {
+        return Math.min(MEMBER_BYTES, heapBytes / 4);
+    }
+
+    /**
+     * The part of the heap for entries and snapshot chunks on their way between peers, the log and
+     * the store. A member needs it for writes that others have admitted, so it is not in the
+     * account.
+     */
+    public long raftBytes() {
+        long rest = heapBytes / 2 - memberBytes();
+        return Math.clamp(rest / 8 * 3, Math.min(RAFT_BYTES_MIN, rest / 8 * 5), RAFT_BYTES_MAX);
+    }
+
+    /**
+     * The length of the entries in the log's cache, which includes those that are not yet on disk.
+     * They get five eighths of {@link #raftBytes}, at twice their length: see {@link HeapCost}.
+     */
+    public long logCacheBytes() {
+        return raftBytes() / 16 * 5;
+    }
+
+    /** The part of the heap for the store's cache of keys, and its unwritten changes. */
+    public long storeCacheBytes() {
+        return Math.min((heapBytes / 2 - memberBytes() - raftBytes()) / 5 * 2, heapBytes / 8);
+    }
+
+    /** The rest of the heap, for the collector and for the account's loan and overdrafts. */
+    public long headroomBytes() {
+        return heapBytes - accountBytes() - memberBytes() - raftBytes() - storeCacheBytes();
     }
 
     /**
@@ -151,36 +184,9 @@ public record MemoryBudget(
      * holds the account's overdrafts, among them three copies of the longest request.
      */
     long loanBytes(long requestBytesMax) {
-        long headroom = bytesOf(HeapShare.HEADROOM);
+        long headroom = headroomBytes();
         long overdrafts = 3 * HeapCost.ofArray(requestBytesMax) + accountBytes() / 16;
         return Math.clamp(headroom - Math.max(HEADROOM_BYTES_MIN, overdrafts), 0, headroom / 2);
-    }
-
-    /** Returns the size of one share. All together are {@link #heapBytes}. */
-    public long bytesOf(HeapShare share) {
-        long account =
-                Math.clamp(heapBytes - UNACCOUNTED_BYTES_MIN, heapBytes / 8 * 3, heapBytes / 2);
-        long member = Math.min(MEMBER_BYTES, heapBytes / 4);
-        long rest = heapBytes / 2 - member;
-        long raft =
-                Math.clamp(rest / 8 * 3, Math.min(RAFT_BYTES_MIN, rest / 8 * 5), RAFT_BYTES_MAX);
-        long storeCache = Math.min((rest - raft) / 5 * 2, heapBytes / 8);
-        return switch (share) {
-            case ACCOUNT -> account;
-            case MEMBER -> member;
-            case RAFT -> raft;
-            case STORE_CACHE -> storeCache;
-            case HEADROOM -> heapBytes - account - member - raft - storeCache;
-        };
-    }
-
-    public RaftShare raftShare() {
-        return new RaftShare(bytesOf(HeapShare.RAFT));
-    }
-
-    /** The part of the heap that the store may use for its caches. */
-    public long storeCacheBytes() {
-        return bytesOf(HeapShare.STORE_CACHE);
     }
 
     /** Tells the operator how to get more memory, as the last clause of an error message. */

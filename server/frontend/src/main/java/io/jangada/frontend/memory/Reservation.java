@@ -9,44 +9,43 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Reservation implements AutoCloseable {
     final ClientMemory client;
+    private final MemoryAccount account;
 
     // Guarded by the account's lock.
-    Quota quota;
+    Lane lane;
     volatile long bytes;
-    WaitQueue.@Nullable Waiter waiter;
+    Lane.@Nullable Waiter waiter;
     boolean closed;
-    long resizedNanos;
+    private long resizedNanos;
 
     /** The order that has granted the bytes, if they were waited for. */
-    WaitQueue.@Nullable Order servedBy;
-
-    /** Whether its call can wait only briefly. Set before the first change of size. */
-    boolean urgent;
+    private Lane.@Nullable Order servedBy;
 
     /** Called when the call's deadline ends a wait. Guarded by the owning call's lock. */
     CallMemory.@Nullable WaitListener deadlineListener;
 
-    Reservation(ClientMemory client, Quota quota) {
+    Reservation(ClientMemory client, Lane lane) {
         this.client = client;
-        this.quota = quota;
+        this.account = client.account();
+        this.lane = lane;
     }
 
     public long bytes() {
         return bytes;
     }
 
-    long bytesIn(Quota other) {
-        return quota.equals(other) ? bytes : 0;
+    long bytesIn(Lane other) {
+        return lane.equals(other) ? bytes : 0;
     }
 
     /** Returns false, and keeps the size, if there is no room. Shrinking always succeeds. */
     public boolean tryResize(long newBytes) {
-        return client.account().resize(this, quota.kind, newBytes, null);
+        return resize(lane.kind, newBytes, null);
     }
 
     /** Like {@link #tryResize}, but also changes the kind. */
-    boolean tryResizeAs(MemoryKind kind, long newBytes) {
-        return client.account().resize(this, kind, newBytes, null);
+    public boolean tryResizeAs(MemoryKind kind, long newBytes) {
+        return resize(kind, newBytes, null);
     }
 
     /**
@@ -56,7 +55,25 @@ public final class Reservation implements AutoCloseable {
      *     lock; it must only hand over to another thread
      */
     public boolean resizeOrWait(long newBytes, Runnable onGranted) {
-        return client.account().resize(this, quota.kind, newBytes, onGranted);
+        return resize(lane.kind, newBytes, onGranted);
+    }
+
+    private boolean resize(MemoryKind kind, long newBytes, @Nullable Runnable onGranted) {
+        synchronized (account) {
+            endWait();
+            Lane next = account.laneFor(kind, newBytes);
+            boolean shrinks = newBytes <= bytesIn(account.laneFor(kind, bytes));
+            boolean granted = closed || shrinks || account.admits(this, next, newBytes);
+            if (granted) {
+                move(next, newBytes, null);
+            } else if (onGranted == null) {
+                next.onRefused(client, account.nowNanos());
+            } else {
+                waiter = next.add(this, newBytes, onGranted);
+            }
+            account.serveWaiters();
+            return granted;
+        }
     }
 
     /**
@@ -64,17 +81,10 @@ public final class Reservation implements AutoCloseable {
      * need: at most a third of its kind may then be in use. A refusal disturbs no other holder.
      */
     public boolean tryResizeSpare(long newBytes) {
-        MemoryAccount account = client.account();
-        MemoryKind kind = quota.kind;
-        long used = account.usedBytes(kind);
-        return used - bytes + newBytes <= (used + account.freeBytes(kind)) / 3
-                && account.waiterCount(kind) == 0
+        long used = account.usedBytes(lane.kind);
+        return used - bytes + newBytes <= (used + account.freeBytes(lane.kind)) / 3
+                && account.waiterCount(lane.kind) == 0
                 && tryResize(newBytes);
-    }
-
-    /** Returns false if the reservation does not wait, for instance because it was just granted. */
-    public boolean cancelWait() {
-        return client.account().cancelWait(this);
     }
 
     /**
@@ -83,21 +93,37 @@ public final class Reservation implements AutoCloseable {
      * failure is logged.
      */
     public boolean tryOverdraw(long newBytes) {
-        boolean resized = client.account().overdraw(this, newBytes);
-        if (!resized) {
-            client.account().reportShortage(quota.kind);
+        synchronized (account) {
+            Lane next = account.laneFor(lane.kind, newBytes);
+            if (closed || newBytes <= bytes || account.fitsWithOverdraft(this, next, newBytes)) {
+                set(next, newBytes);
+                return true;
+            }
+            next.onRefused(client, account.nowNanos());
         }
-        return resized;
+        account.reportShortage(lane.kind);
+        return false;
     }
 
-    /** Lets a wait, if any, pass most of its queue. It is for owners that release soon. */
-    public void expedite() {
-        client.account().expedite(this);
+    /**
+     * Moves the reservation to {@code next}, unless that would then hold more than {@code level}.
+     */
+    boolean tryResizeIn(Lane next, long newBytes, long level) {
+        synchronized (account) {
+            long growth = newBytes - bytesIn(next);
+            boolean fits = growth <= 0 || next.usedBytes + growth <= level;
+            if (fits) {
+                set(next, newBytes);
+            }
+            return fits;
+        }
     }
 
     /** Counts memory that cannot be refused, such as applied state. Others then get less. */
     public void forceResize(long newBytes) {
-        client.account().force(this, newBytes, /* close= */ false);
+        synchronized (account) {
+            set(account.laneFor(lane.kind, newBytes), newBytes);
+        }
     }
 
     /** Gives the bytes back. The reservation may grow again. */
@@ -105,18 +131,80 @@ public final class Reservation implements AutoCloseable {
         forceResize(0);
     }
 
-    /** Returns whether others lack memory that this reservation holds. */
-    public boolean isContended() {
-        return bytes > 0 && client.account().isContended(this, null);
+    /** Returns false if the reservation does not wait, for instance because it was just granted. */
+    public boolean cancelWait() {
+        synchronized (account) {
+            Lane.Waiter cancelled = waiter;
+            if (cancelled != null) {
+                cancelled.lane().onRefused(client, account.nowNanos());
+                endWait();
+                account.serveWaiters();
+            }
+            return cancelled != null;
+        }
     }
 
-    /** Like {@link #isContended}, but leaves out its client's other needs in the same quota. */
-    boolean isContendedByOtherClients() {
-        return bytes > 0 && client.account().isContended(this, client);
+    /** Lets a wait, if any, pass most of its queue. It is for owners that release soon. */
+    public void expedite() {
+        synchronized (account) {
+            if (waiter != null) {
+                waiter.lane().expedite(waiter);
+                account.serveWaiters();
+            }
+        }
+    }
+
+    /** Returns whether others lack memory that this reservation holds. */
+    public boolean isContended() {
+        return bytes > 0 && account.isContended(lane, null);
     }
 
     @Override
     public void close() {
-        client.account().force(this, 0, /* close= */ true);
+        synchronized (account) {
+            clear();
+            closed = true;
+        }
+    }
+
+    private void set(Lane next, long newBytes) {
+        move(next, newBytes, null);
+        account.serveWaiters();
+    }
+
+    /**
+     * @param order the order that ends a wait, or null
+     */
+    void move(Lane next, long newBytes, Lane.@Nullable Order order) {
+        if (closed) {
+            return;
+        }
+        endWait();
+        long nowNanos = account.nowNanos();
+        if (newBytes == 0 && bytes > 0) {
+            lane.onReleased(client, nowNanos - resizedNanos);
+        }
+        count(-bytes);
+        if (newBytes == 0 || servedBy == null || !next.equals(lane)) {
+            servedBy = order;
+        }
+        lane = next;
+        bytes = newBytes;
+        resizedNanos = nowNanos;
+        count(newBytes);
+    }
+
+    private void count(long growth) {
+        account.charge(lane, client.add(lane, growth));
+        if (servedBy != null) {
+            servedBy.heldBytes += growth;
+        }
+    }
+
+    private void endWait() {
+        if (waiter != null) {
+            waiter.lane().remove(waiter);
+            waiter = null;
+        }
     }
 }

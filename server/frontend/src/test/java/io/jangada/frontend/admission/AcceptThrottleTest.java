@@ -15,12 +15,12 @@ import java.util.concurrent.TimeUnit;
 class AcceptThrottleTest {
     private static final int SOCKETS_MAX = 3 * AcceptThrottle.CONCURRENT_SETUPS_MAX + 1;
 
-    private final SocketLimit sockets = new SocketLimit(SOCKETS_MAX);
+    private final AcceptThrottle throttle = new AcceptThrottle(SOCKETS_MAX);
     private final EmbeddedChannel acceptor = frozenChannel();
 
     @BeforeEach
     void install() {
-        acceptor.pipeline().addFirst(new AcceptThrottle(sockets));
+        acceptor.pipeline().addFirst(throttle);
     }
 
     @Test
@@ -59,7 +59,7 @@ class AcceptThrottleTest {
     @Test
     void listenersShareTheSocketLimit() {
         EmbeddedChannel other = frozenChannel();
-        other.pipeline().addFirst(new AcceptThrottle(sockets));
+        other.pipeline().addFirst(throttle);
         EmbeddedChannel connection = frozenChannel();
         other.writeInbound(connection);
         assertThat(floodRepeatedly()).hasSize(SOCKETS_MAX - 1);

@@ -2,39 +2,77 @@ package io.jangada.frontend.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.concurrent.MockTicker;
+import io.netty.util.concurrent.Ticker;
+
 import org.junit.jupiter.api.Test;
 
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
+/** Two event loops and an observer, which share a clock and run only when the test lets them. */
 final class LagSamplerTest {
-    private long now;
-    private int samples;
-    private int wakes;
+    private final MockTicker clock = Ticker.newMockTicker();
+    private final EmbeddedChannel observer = newLoop();
+    private final EmbeddedChannel first = newLoop();
+    private final EmbeddedChannel second = newLoop();
+    private final List<Long> lagMillis = new ArrayList<>();
+    private int samplesWanted;
     private final LagSampler sampler =
             new LagSampler(
-                    List.of(), () -> now, Duration.ofNanos(10), () -> wakes++, _ -> ++samples < 3);
+                    List.of(first.eventLoop(), second.eventLoop()),
+                    observer.eventLoop(),
+                    nanos -> {
+                        lagMillis.add(TimeUnit.NANOSECONDS.toMillis(nanos));
+                        return lagMillis.size() < samplesWanted;
+                    });
+
+    private EmbeddedChannel newLoop() {
+        return EmbeddedChannel.builder().ticker(clock).build();
+    }
+
+    private void run(int millis, EmbeddedChannel... loops) {
+        for (int i = 0; i < millis; i++) {
+            clock.advanceMillis(1);
+            List.of(loops).forEach(EmbeddedChannel::runPendingTasks);
+            observer.runPendingTasks();
+        }
+    }
 
     @Test
     void samplesAfterACallAndThenOnlyWhileTheListenerAsks() {
+        samplesWanted = 3;
         sampler.markBusy();
         sampler.markBusy();
-        assertThat(wakes).isOne();
-        runUntil(25);
-        assertThat(samples).isEqualTo(2);
-        runUntil(1000);
-        assertThat(samples).isEqualTo(3);
-        assertThat(sampler.patience(Long.MAX_VALUE)).isEqualTo(Long.MAX_VALUE);
+        run(250, first, second);
+        assertThat(lagMillis).hasSize(2);
+        run(1000, first, second);
+        assertThat(lagMillis).hasSize(3);
+        assertThat(List.of(observer, first, second))
+                .as("no loop has a timer")
+                .allMatch(loop -> loop.runScheduledPendingTasks() < 0);
+
         sampler.markBusy();
-        runUntil(2000);
-        assertThat(samples).isEqualTo(4);
+        run(1000, first, second);
+        assertThat(lagMillis).containsExactly(0L, 0L, 0L, 0L, 0L);
     }
 
-    private void runUntil(long end) {
-        while (now < end) {
-            if (!sampler.doWork()) {
-                now += sampler.patience(end - now);
-            }
-        }
+    @Test
+    void reportsTheLagOfAStuckLoopInEachSampleAndThenForgetsIt() {
+        samplesWanted = 5;
+        sampler.markBusy();
+        run(350, first);
+        assertThat(lagMillis).containsExactly(80L, 180L, 280L);
+        run(1000, first, second);
+        assertThat(lagMillis).containsExactly(80L, 180L, 280L, 331L, 0L);
+    }
+
+    @Test
+    void goesOnWithoutCallsWhileALoopIsStuck() {
+        sampler.markBusy();
+        run(1000, first);
+        assertThat(lagMillis).hasSize(10);
     }
 }

@@ -130,19 +130,11 @@ final class StalledRequestTest implements RequestBody.Listener {
             makeAnotherCallWait();
         }
         CallMemory call = newWaitingCall(Duration.ofSeconds(5));
-        sendFor(Transfer.URGENT_STEP_SECONDS_MAX, 0);
+        sendFor(Transfer.UPLOAD_STEP_SECONDS_MAX, 0);
         assertThat(failures).isEmpty();
         sendFor(1, 0);
         assertThat(failures).containsExactly(Failure.STALLED);
         assertThat(call.bytes()).isPositive();
-    }
-
-    @Test
-    void clientKeepsItsFullTimeWhileNoWaitingCallHasAShortTimeout() {
-        var _ = newWaitingCall(Duration.ofHours(1));
-        newWaitingCall(Duration.ofSeconds(5)).slot().releaseSlot();
-        sendFor(Transfer.STEP_SECONDS_MAX, 0);
-        assertThat(failures).isEmpty();
     }
 
     @Test

@@ -54,7 +54,9 @@ final class CallMemoryTest {
         fill(MemoryKind.STREAMS);
         fill(MemoryKind.CALLS);
         account.freeSlotBytes.set(0);
-        for (long used = 0; used < account.quietReserveBytes() / 2; used += CallMemory.CALL_BYTES) {
+        for (long used = 0;
+                used < account.quietReserve.guaranteedBytes / 2;
+                used += CallMemory.CALL_BYTES) {
             assertThat(newCall(false).slot().tryTakeSlot(0)).isTrue();
         }
         assertThat(newCall(false).slot().tryTakeSlot(0)).isFalse();

@@ -78,16 +78,16 @@ final class MemoryAccountTest {
         Reservation holder = hold(RESPONSES, account.freeBytes(RESPONSES));
         Reservation own = holder.client.newReservation(RESPONSES);
         assertThat(own.tryResize(MIB)).isFalse();
-        assertThat(holder.isContendedByOtherClients()).isFalse();
+        assertThat(account.isContended(holder.lane, holder.client)).isFalse();
 
         assertThat(empty(RESPONSES).tryResize(MIB)).isFalse();
-        nowNanos += Quota.CONTENDED_NANOS / 2;
+        nowNanos += Lane.SLOW_NANOS / 2;
         assertThat(own.tryResize(MIB)).isFalse();
         assertThat(own.tryResize(MIB)).isFalse();
-        assertThat(holder.isContendedByOtherClients()).isTrue();
+        assertThat(account.isContended(holder.lane, holder.client)).isTrue();
 
-        nowNanos += Quota.CONTENDED_NANOS / 2;
-        assertThat(holder.isContendedByOtherClients()).isFalse();
+        nowNanos += Lane.SLOW_NANOS / 2;
+        assertThat(account.isContended(holder.lane, holder.client)).isFalse();
         assertThat(holder.isContended()).isTrue();
     }
 
@@ -98,28 +98,30 @@ final class MemoryAccountTest {
     }
 
     @Test
-    void promptClientGetsNoExtraTimeBesideAnUrgentOne() {
-        // Its calls are also the oldest, and the turns of that order stay.
-        assertThat(turns(UPLOADS, true)).isEqualTo("-PP-P-PPP-P-PPP-");
+    void promptClientGetsOnlyEverySecondTurnBesideNewClients() {
+        assertThat(turns(UPLOADS, true)).isEqualTo("-PP-P-P-P-P-P-P-");
     }
 
     /**
      * The order in which one free MiB goes to a client that needs 0.5 s (P), and to those that
      * stall for 3 s.
      */
-    private String turns(MemoryKind kind, boolean urgent) {
+    private String turns(MemoryKind kind, boolean clientsJoin) {
         Reservation stalled = hold(kind, MIB);
         fill(kind, MIB);
         ClientMemory prompt = account.newClient();
         List<Reservation> served = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             Reservation next = i < 20 ? prompt.newReservation(kind) : empty(kind);
-            next.urgent = urgent;
             assertThat(next.resizeOrWait(MIB, () -> served.add(next))).isFalse();
         }
         StringBuilder order = new StringBuilder();
         for (Reservation holder = stalled; served.size() < 16; holder = served.getLast()) {
             nowNanos += holder.client.equals(prompt) ? 500_000_000 : 3_000_000_000L;
+            if (clientsJoin) {
+                Reservation joined = empty(kind);
+                assertThat(joined.resizeOrWait(MIB, () -> served.add(joined))).isFalse();
+            }
             holder.close();
             order.append(served.getLast().client.equals(prompt) ? 'P' : '-');
         }
@@ -250,7 +252,7 @@ final class MemoryAccountTest {
         fill(STREAMS, MIB);
         assertThat(borrowing.isContended()).isTrue();
         assertThat(withinGuarantee.isContended()).isFalse();
-        nowNanos += Quota.CONTENDED_NANOS;
+        nowNanos += Lane.SLOW_NANOS;
         assertThat(borrowing.isContended()).isFalse();
     }
 

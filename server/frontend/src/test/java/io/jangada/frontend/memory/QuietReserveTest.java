@@ -44,7 +44,7 @@ final class QuietReserveTest {
     void admitsAFewCallsOfAConnectionBesideItsOpenStreams() {
         for (int round = 0; round < 2; round++) {
             assertThat(admitUntilRefused(() -> client))
-                    .hasSize(ClientMemory.QUIET_CALLS_MAX)
+                    .hasSize(CallSlot.QUIET_CALLS_MAX)
                     .allMatch(call -> call.tryStayOpen(0));
         }
     }
@@ -66,7 +66,7 @@ final class QuietReserveTest {
         for (int round = 0; round < 2; round++) {
             List<CallMemory> flood = admitUntilRefused(account::newClient);
             assertThat(flood.size() * CallMemory.CALL_BYTES)
-                    .isEqualTo(account.quietReserveBytes() / 2);
+                    .isEqualTo(account.quietReserve.guaranteedBytes / 2);
             flood.forEach(call -> call.slot().releaseSlot());
         }
     }
@@ -76,7 +76,7 @@ final class QuietReserveTest {
         admitUntilRefused(() -> client).forEach(call -> call.slot().releaseSlot());
         // These calls with their backlogs are as large as the reserve.
         for (long used = 0;
-                used < account.quietReserveBytes();
+                used < account.quietReserve.guaranteedBytes;
                 used += MemoryAccount.SMALL_BYTES_MAX) {
             ClientMemory other = account.newClient();
             other.established = true;

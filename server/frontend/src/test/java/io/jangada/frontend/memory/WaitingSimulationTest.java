@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Simulates a minute of clients that wait for one lane, of which most stall. Each test has a load
- * under which prompt clients starve without one of the rules of {@link WaitQueue}.
+ * under which prompt clients starve without one of the rules of {@link Lane}.
  */
 final class WaitingSimulationTest {
     private static final long KIB = 1 << 10;

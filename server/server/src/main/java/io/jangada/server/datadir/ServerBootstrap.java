@@ -11,7 +11,6 @@ import io.jangada.embedded.internal.host.RecoveryPlan;
 import io.jangada.embedded.internal.host.SeedClient;
 import io.jangada.embedded.internal.offline.ForcedCluster;
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.frontend.memory.RaftShare;
 import io.jangada.kubernetes.EntryDecision;
 import io.jangada.kubernetes.PodVolume;
 import io.jangada.kubernetes.StatefulSetConfig;
@@ -299,14 +298,13 @@ public final class ServerBootstrap implements MemberApplication<StartupException
 
     /** Scales the WAL's queue and cache down to the heap. */
     private Limits walLimits() {
-        RaftShare share = budget.raftShare();
         return new Limits(
                 logLimits.segmentBytes(),
                 logLimits.identifierBytes(),
                 logLimits.payloadBytesMax(),
-                Math.min(logLimits.queueBytesMax(), share.unwrittenBytes()),
+                Math.min(logLimits.queueBytesMax(), budget.logCacheBytes()),
                 logLimits.batchBytesMax(),
-                Math.min(logLimits.recentBytesMax(), share.cachedBytes()),
+                Math.min(logLimits.recentBytesMax(), budget.logCacheBytes()),
                 logLimits.fetchesMax(),
                 logLimits.chunkBytes());
     }

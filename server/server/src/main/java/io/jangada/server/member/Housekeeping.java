@@ -143,8 +143,7 @@ final class Housekeeping implements AutoCloseable {
         replica.historyAlarms().setListener(alarmSlot::wake);
         node.addListener(ReadinessMonitor.listener(alarmSlot::wake));
         alarmSlot.start(alarms);
-        BackgroundJobs.Slot lagSlot = background.newSlot("sampling the lag of the event loops");
-        lagSlot.start(admission.monitor(EventLoops.connections(), state.clock, lagSlot::wake));
+        admission.monitor(EventLoops.connections(), EventLoops.ACCEPTOR.next());
         StatefulSetConfig set = config.statefulSet();
         if (set != null) {
             PodMember member =

@@ -1,12 +1,14 @@
 package io.jangada.server.member;
 
 import io.jangada.frontend.memory.MemoryBudget;
-import io.jangada.frontend.memory.RaftShare;
 import io.jangada.node.Config;
 import io.jangada.raft.Settings;
 import io.jangada.transport.TransportLimits;
 
-/** Fits the queues of the node and its transport into the {@link RaftShare}. */
+/**
+ * Fits the queues of the node and its transport into {@link MemoryBudget#raftBytes}. A payload
+ * takes up to twice its length of the heap, so the lengths add up to half of that share.
+ */
 final class NodeLimits {
     /**
      * The senders' windows bound the received frames, and dropping one costs a timeout. The limit
@@ -17,11 +19,13 @@ final class NodeLimits {
     /** Pending commands are charged to the account, which admits less than this part of itself. */
     private static final int ACCOUNT_BYTES_PER_PENDING_BYTE = 4;
 
+    /** Holds the four snapshot chunks that a peer requests at a time, with their headers. */
+    private static final long SEND_QUEUE_BYTES_MIN = 5 << 20;
+
     private NodeLimits() {}
 
     /** Call {@link Config#withCommandBytesMax} afterwards, which makes room for two commands. */
     static Config fit(Config defaults, MemoryBudget budget, int members) {
-        RaftShare share = budget.raftShare();
         return new Config(
                 defaults.self(),
                 defaults.members(),
@@ -32,8 +36,8 @@ final class NodeLimits {
                 defaults.readsMax(),
                 defaults.commandBytesMax(),
                 defaults.framesMax(),
-                Math.clamp(share.unwrittenBytes(), RECEIVED_BYTES_MIN, defaults.frameBytesMax()),
-                Math.min(defaults.applyBytesMax(), share.unappliedBytes()),
+                Math.clamp(budget.logCacheBytes(), RECEIVED_BYTES_MIN, defaults.frameBytesMax()),
+                Math.min(defaults.applyBytesMax(), budget.raftBytes() / 16),
                 defaults.applyLagMax(),
                 defaults.requestTimeout(),
                 defaults.blackBoxBytes(),
@@ -41,7 +45,10 @@ final class NodeLimits {
                 defaults.priority());
     }
 
-    /** Uncommitted entries take no memory once they are on disk. */
+    /**
+     * Uncommitted entries take no memory once they are on disk. A window takes memory only if its
+     * follower is behind the log's cache, and at most half of the members are.
+     */
     private static Settings fit(Settings defaults, MemoryBudget budget, int members) {
         return new Settings(
                 defaults.electionTimeoutMin(),
@@ -49,14 +56,16 @@ final class NodeLimits {
                 defaults.appendBytesMax(),
                 defaults.appendEntriesMax(),
                 defaults.windowMessagesMax(),
-                Math.min(defaults.windowBytesMax(), budget.raftShare().windowBytes(members)),
+                Math.min(
+                        defaults.windowBytesMax(),
+                        budget.raftBytes() / 8 / Math.max(1, members / 2)),
                 Math.max(defaults.uncommittedBytesMax(), budget.accountBytes() / 2),
                 defaults.readsMax(),
                 defaults.heldMessagesMax());
     }
 
     static TransportLimits fit(TransportLimits defaults, MemoryBudget budget) {
-        return defaults.withBufferBytes(
-                (int) Math.min(defaults.bufferBytesMax(), budget.raftShare().sendQueueBytes()));
+        long queuedBytes = Math.max(SEND_QUEUE_BYTES_MIN, budget.logCacheBytes());
+        return defaults.withBufferBytes((int) Math.min(defaults.bufferBytesMax(), queuedBytes));
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.server.monitor;
 
 import static io.jangada.server.metrics.PrometheusWriter.labels;
 
-import io.jangada.frontend.memory.HeapShare;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.frontend.memory.MemoryKind;
@@ -22,15 +21,17 @@ public record MemoryMetrics(MemoryBudget budget, MemoryAccount account, LongSupp
                 budget.totalBytes());
         out.beginGauge(
                 "jangada_memory_heap_share_bytes", "The shares into which the heap is divided.");
-        for (HeapShare share : HeapShare.values()) {
-            out.sample(labels("share", share.label()), budget.bytesOf(share));
-        }
+        out.sample(labels("share", "account"), budget.accountBytes());
+        out.sample(labels("share", "member"), budget.memberBytes());
+        out.sample(labels("share", "raft"), budget.raftBytes());
+        out.sample(labels("share", "store_cache"), budget.storeCacheBytes());
+        out.sample(labels("share", "headroom"), budget.headroomBytes());
         out.gauge(
                 "jangada_memory_account_bytes",
                 "Memory that all kinds of use share.",
                 account.totalBytes());
         byKind(out, "jangada_memory_used_bytes", "Memory in use, by kind.", account::usedBytes);
-        out.sample(labels("kind", HeapShare.RAFT.label()), raftBytes.getAsLong());
+        out.sample(labels("kind", "raft"), raftBytes.getAsLong());
         byKind(
                 out,
                 "jangada_memory_max_bytes",

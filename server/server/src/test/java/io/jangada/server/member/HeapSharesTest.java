@@ -3,7 +3,6 @@ package io.jangada.server.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.frontend.admission.RequestCost;
-import io.jangada.frontend.memory.HeapShare;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
 import io.jangada.frontend.memory.MemoryBudget.HeapSource;
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
 
@@ -38,13 +36,17 @@ final class HeapSharesTest {
     }
 
     @Test
-    void sharesAddUpToTheHeapAndLeaveHeadroom() {
+    void sharesLeaveHeadroom() {
         for (HeapSource source : HeapSource.values()) {
             for (MemoryBudget budget : budgets(source)) {
-                assertThat(Arrays.stream(HeapShare.values()).mapToLong(budget::bytesOf).sum())
-                        .isEqualTo(budget.heapBytes());
-                assertThat(HeapShare.values()).allMatch(share -> budget.bytesOf(share) > 0);
-                assertThat(budget.bytesOf(HeapShare.HEADROOM))
+                assertThat(
+                                List.of(
+                                        budget.accountBytes(),
+                                        budget.memberBytes(),
+                                        budget.raftBytes(),
+                                        budget.storeCacheBytes()))
+                        .allMatch(bytes -> bytes > 0);
+                assertThat(budget.headroomBytes())
                         .isGreaterThan(
                                 RequestCost.of(4_000_000, 0)
                                         - MemoryAccount.of(budget, 2 << 20)
@@ -60,10 +62,10 @@ final class HeapSharesTest {
         for (MemoryBudget budget : budgets(HeapSource.BUDGET)) {
             Config node = nodeConfig(budget, members);
             long lengths =
-                    budget.raftShare().cachedBytes()
+                    budget.logCacheBytes()
                             + members / 2 * node.core().windowBytesMax()
                             + node.applyBytesMax();
-            assertThat(2 * lengths).isLessThanOrEqualTo(budget.bytesOf(HeapShare.RAFT));
+            assertThat(2 * lengths).isLessThanOrEqualTo(budget.raftBytes());
         }
     }
 
@@ -87,7 +89,7 @@ final class HeapSharesTest {
             long queued = NodeLimits.fit(TransportLimits.DEFAULT, budget).bufferBytesMax();
             assertThat(queued)
                     .isGreaterThan(core.windowBytesMax() + core.appendBytesMax())
-                    .isLessThanOrEqualTo(budget.bytesOf(HeapShare.RAFT) / 2);
+                    .isLessThanOrEqualTo(budget.raftBytes() / 2);
         }
     }
 }
