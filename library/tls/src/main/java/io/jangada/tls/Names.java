@@ -1,6 +1,7 @@
 package io.jangada.tls;
 
 import org.bouncycastle.util.IPAddress;
+import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -15,6 +16,8 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -26,7 +29,28 @@ public final class Names {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
+    /** The key under which a TLS session keeps its peer's name, which is costly to parse. */
+    private static final String SESSION_KEY = "io.jangada.commonName";
+
     private Names() {}
+
+    /** Returns the common name of the session's peer, or an empty string without a certificate. */
+    public static String ofPeer(@Nullable SSLSession session) {
+        if (session == null) {
+            return "";
+        }
+        if (session.getValue(SESSION_KEY) instanceof String known) {
+            return known;
+        }
+        String name;
+        try {
+            name = common((X509Certificate) session.getPeerCertificates()[0]);
+        } catch (SSLPeerUnverifiedException _) {
+            name = "";
+        }
+        session.putValue(SESSION_KEY, name);
+        return name;
+    }
 
     /**
      * Returns the subject's common name, or an empty string if it has none. If there are several,

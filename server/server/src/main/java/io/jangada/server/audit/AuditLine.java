@@ -3,7 +3,7 @@ package io.jangada.server.audit;
 import com.google.gson.JsonObject;
 
 import io.grpc.Status;
-import io.jangada.server.etcd.rpc.Authenticator;
+import io.jangada.tls.Names;
 import io.netty.util.NetUtil;
 
 import org.jspecify.annotations.Nullable;
@@ -36,7 +36,7 @@ final class AuditLine {
 
     AuditLine addClient(String user, @Nullable SSLSession session, InetAddress address) {
         add("user", AuditText.of(user));
-        add("certificate", AuditText.of(Authenticator.commonName(session)));
+        add("certificate", AuditText.of(Names.ofPeer(session)));
         return add("address", NetUtil.toAddressString(address));
     }
 

@@ -49,7 +49,6 @@ public final class AuditLog implements AutoCloseable {
     private final Thread writer;
     private final Set<CallAudit> openCalls = ConcurrentHashMap.newKeySet();
 
-    /** Guarded by itself. */
     private final AuditQueue queue;
 
     private volatile boolean idle;
@@ -106,18 +105,10 @@ public final class AuditLog implements AutoCloseable {
 
     /** Builds and queues a line, or counts it as lost. Never waits for the disk. */
     void add(AuditQueue.Lane lane, Supplier<AuditLine> line) {
-        boolean hasRoom;
-        synchronized (queue) {
-            hasRoom = queue.hasRoom(lane);
-            if (!hasRoom) {
-                queue.countLost(lane);
-            }
-        }
-        if (hasRoom) {
-            byte[] bytes = line.get().encode();
-            synchronized (queue) {
-                queue.offer(lane, bytes);
-            }
+        if (queue.hasRoom(lane)) {
+            queue.offer(lane, line.get().encode());
+        } else {
+            queue.countLost(lane);
         }
         if (idle) {
             LockSupport.unpark(writer);
@@ -133,7 +124,7 @@ public final class AuditLog implements AutoCloseable {
                         return;
                     }
                     LockSupport.parkNanos(RETRY_NANOS);
-                } else if (queuedLines() == 0) {
+                } else if (queue.size() == 0) {
                     awaitLines();
                 }
             }
@@ -152,15 +143,7 @@ public final class AuditLog implements AutoCloseable {
     }
 
     private boolean isDrained() {
-        synchronized (queue) {
-            return queue.isEmpty() && !queue.hasUnmarkedLoss() && marker == null;
-        }
-    }
-
-    private int queuedLines() {
-        synchronized (queue) {
-            return queue.size();
-        }
+        return queue.isDrained() && marker == null;
     }
 
     private boolean tryWrite() {
@@ -185,17 +168,12 @@ public final class AuditLog implements AutoCloseable {
     }
 
     private boolean writeBatch() throws IOException {
-        List<byte[]> batch;
-        synchronized (queue) {
-            batch = queue.peek(BATCH_BYTES_MAX);
-        }
+        List<byte[]> batch = queue.peek(BATCH_BYTES_MAX);
         if (batch.isEmpty()) {
             return false;
         }
         output.append(Bytes.concat(batch.toArray(byte[][]::new)));
-        synchronized (queue) {
-            queue.remove(batch.size());
-        }
+        queue.remove(batch.size());
         writtenLines.addAndGet(batch.size());
         return true;
     }
@@ -205,12 +183,8 @@ public final class AuditLog implements AutoCloseable {
      * metric.
      */
     private boolean writeMarker() throws IOException {
-        synchronized (queue) {
-            if (marker == null
-                    && queue.hasUnmarkedLoss()
-                    && (closing || System.nanoTime() - nextMarkerNanos >= 0)) {
-                marker = queue.takeLossMarker();
-            }
+        if (marker == null && (closing || System.nanoTime() - nextMarkerNanos >= 0)) {
+            marker = queue.takeLossMarker();
         }
         if (marker == null) {
             return false;
@@ -234,9 +208,7 @@ public final class AuditLog implements AutoCloseable {
                         "jangada_audit_lost_lines_total",
                         "Lines that were dropped from the audit log.");
         for (AuditQueue.Lane lane : AuditQueue.Lane.values()) {
-            synchronized (queue) {
-                out.sample(PrometheusWriter.labels("kind", lane.label()), queue.lost(lane));
-            }
+            out.sample(PrometheusWriter.labels("kind", lane.label()), queue.lost(lane));
         }
     }
 
@@ -253,7 +225,7 @@ public final class AuditLog implements AutoCloseable {
         LockSupport.unpark(writer);
         Uninterruptibles.joinUninterruptibly(writer, CLOSE_TIMEOUT);
         openCalls.clear(); // A call that has not ended by now must not keep the file locked.
-        int unwritten = queuedLines();
+        int unwritten = queue.size();
         if (unwritten > 0) {
             LOG.log(
                     System.Logger.Level.ERROR,

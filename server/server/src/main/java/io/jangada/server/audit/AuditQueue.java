@@ -9,15 +9,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
  * The lines that wait for the disk, in one order, and the count of those that found no room. Reads
  * and refusals each get an eighth of the queue at most, so neither can crowd out changes. Refusals
- * also have a rate limit, because a flood would otherwise rotate the changes out of the files. Not
- * thread-safe.
+ * also have a rate limit, because a flood would otherwise rotate the changes out of the files.
+ * Thread-safe.
  */
 final class AuditQueue {
     static final long REFUSAL_BYTES_PER_SECOND = 16 << 10;
@@ -68,7 +67,7 @@ final class AuditQueue {
     }
 
     /** Whether a line is worth building. A flood of refusals then costs only this check. */
-    boolean hasRoom(Lane lane) {
+    synchronized boolean hasRoom(Lane lane) {
         return fits(lane, LINE_OVERHEAD_BYTES)
                 && (lane != Lane.REFUSALS
                         || refusalsPaidNanos - nanoClock.getAsLong()
@@ -86,7 +85,7 @@ final class AuditQueue {
     }
 
     /** Queues a line, or counts it as lost. */
-    void offer(Lane lane, byte[] line) {
+    synchronized void offer(Lane lane, byte[] line) {
         if (!hasRoom(lane) || !fits(lane, (long) line.length + LINE_OVERHEAD_BYTES)) {
             countLost(lane);
             return;
@@ -105,23 +104,24 @@ final class AuditQueue {
         queuedBytes += bytes;
     }
 
-    void countLost(Lane lane) {
+    synchronized void countLost(Lane lane) {
         of(lane).lost++;
         if (firstUnmarkedLoss == null) {
             firstUnmarkedLoss = Instant.now();
         }
     }
 
-    long lost(Lane lane) {
+    synchronized long lost(Lane lane) {
         return of(lane).lost;
     }
 
-    boolean isEmpty() {
-        return lines.isEmpty();
+    /** Whether neither a line nor a loss waits to be written. */
+    synchronized boolean isDrained() {
+        return lines.isEmpty() && firstUnmarkedLoss == null;
     }
 
     /** Returns the oldest lines up to {@code batchBytesMax}, but at least one. They stay queued. */
-    List<byte[]> peek(int batchBytesMax) {
+    synchronized List<byte[]> peek(int batchBytesMax) {
         List<byte[]> batch = new ArrayList<>();
         long bytes = 0;
         for (Line line : lines) {
@@ -135,21 +135,19 @@ final class AuditQueue {
     }
 
     /** Removes the oldest lines, which were written. */
-    void remove(int count) {
+    synchronized void remove(int count) {
         for (int i = 0; i < count; i++) {
             Line line = lines.removeFirst();
             charge(line.lane(), -((long) line.bytes().length + LINE_OVERHEAD_BYTES));
         }
     }
 
-    boolean hasUnmarkedLoss() {
-        return firstUnmarkedLoss != null;
-    }
-
-    /** Returns the line for the losses since the last such line. There must be some. */
-    byte[] takeLossMarker() {
-        AuditLine marker =
-                new AuditLine("lost").add("since", Objects.requireNonNull(firstUnmarkedLoss));
+    /** Returns the line for the losses since the last such line, or null if there are none. */
+    synchronized byte @Nullable [] takeLossMarker() {
+        if (firstUnmarkedLoss == null) {
+            return null;
+        }
+        AuditLine marker = new AuditLine("lost").add("since", firstUnmarkedLoss);
         for (Lane lane : Lane.values()) {
             Counts each = of(lane);
             marker.add(lane.label(), each.lost - each.markedLost);
@@ -159,7 +157,7 @@ final class AuditQueue {
         return marker.encode();
     }
 
-    int size() {
+    synchronized int size() {
         return lines.size();
     }
 }

@@ -75,7 +75,7 @@ public final class CallAudit implements CallObserver {
     @Override
     public synchronized void onResponse(Object response) {
         if (request != null && !responded && !executed && response instanceof Message message) {
-            request.addResponse(message);
+            request.add(message);
             FieldDescriptor field = message.getDescriptorForType().findFieldByName("header");
             if (field != null && message.getField(field) instanceof ResponseHeader header) {
                 revision = header.getRevision();

@@ -26,18 +26,6 @@ enum MethodKind {
         CHANGE.add("v3lockpb.Lock", "Lock Unlock");
         CHANGE.add("v3electionpb.Election", "Campaign Proclaim Resign");
         CHANGE.add("jangadapb.Session", "Open Close");
-        ADMIN.add("etcdserverpb.KV", "Compact");
-        ADMIN.add("etcdserverpb.Cluster", "MemberAdd MemberRemove MemberUpdate MemberPromote");
-        ADMIN.add(
-                "etcdserverpb.Maintenance",
-                "Alarm Defragment Hash HashKV Snapshot MoveLeader Downgrade");
-        ADMIN.add(
-                "etcdserverpb.Auth",
-                "AuthEnable AuthDisable UserAdd UserDelete UserChangePassword");
-        ADMIN.add("etcdserverpb.Auth", "UserGrantRole UserRevokeRole RoleAdd RoleDelete");
-        ADMIN.add("etcdserverpb.Auth", "RoleGrantPermission RoleRevokePermission");
-        ADMIN.add("jangadapb.Admin", "MemberReadmit BackupNow");
-        ADMIN.add("jangadapb.Standby", "Verify Promote Switchover Cancel Rejoin Fence Probe");
         LOGIN.add("etcdserverpb.Auth", "Authenticate");
         READ.add("etcdserverpb.KV", "Range RangeStream");
         READ.add("etcdserverpb.Watch", "Watch");
@@ -60,10 +48,6 @@ enum MethodKind {
         for (String method : methods.split(" ", -1)) {
             BY_METHOD.put(service + "/" + method, this);
         }
-    }
-
-    static boolean isClassified(String method) {
-        return BY_METHOD.containsKey(method);
     }
 
     /** A method that is not listed counts as administration, so that it cannot go unrecorded. */

@@ -3,56 +3,27 @@ package io.jangada.server.audit;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 
-import io.jangada.api.etcdserverpb.AlarmRequest;
-import io.jangada.api.etcdserverpb.AuthRoleAddRequest;
-import io.jangada.api.etcdserverpb.AuthRoleDeleteRequest;
-import io.jangada.api.etcdserverpb.AuthRoleGetRequest;
-import io.jangada.api.etcdserverpb.AuthRoleGrantPermissionRequest;
-import io.jangada.api.etcdserverpb.AuthRoleRevokePermissionRequest;
-import io.jangada.api.etcdserverpb.AuthUserAddRequest;
-import io.jangada.api.etcdserverpb.AuthUserChangePasswordRequest;
-import io.jangada.api.etcdserverpb.AuthUserDeleteRequest;
-import io.jangada.api.etcdserverpb.AuthUserGetRequest;
-import io.jangada.api.etcdserverpb.AuthUserGrantRoleRequest;
-import io.jangada.api.etcdserverpb.AuthUserRevokeRoleRequest;
-import io.jangada.api.etcdserverpb.AuthenticateRequest;
-import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
-import io.jangada.api.etcdserverpb.DowngradeRequest;
-import io.jangada.api.etcdserverpb.LeaseGrantRequest;
-import io.jangada.api.etcdserverpb.LeaseGrantResponse;
-import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
-import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
-import io.jangada.api.etcdserverpb.MemberAddRequest;
-import io.jangada.api.etcdserverpb.MemberAddResponse;
-import io.jangada.api.etcdserverpb.MemberPromoteRequest;
-import io.jangada.api.etcdserverpb.MemberRemoveRequest;
-import io.jangada.api.etcdserverpb.MemberUpdateRequest;
-import io.jangada.api.etcdserverpb.MoveLeaderRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
-import io.jangada.api.etcdserverpb.WatchCreateRequest;
-import io.jangada.api.jangadapb.KeyListRequest;
-import io.jangada.api.jangadapb.KeyUsageRequest;
-import io.jangada.api.jangadapb.MemberReadmitRequest;
-import io.jangada.api.jangadapb.StandbyFenceRequest;
 import io.jangada.api.jangadapb.StandbyPromoteRequest;
-import io.jangada.api.jangadapb.StandbyRejoinRequest;
-import io.jangada.api.v3electionpb.CampaignRequest;
-import io.jangada.api.v3electionpb.LeaderRequest;
-import io.jangada.api.v3electionpb.ProclaimRequest;
-import io.jangada.api.v3electionpb.ResignRequest;
-import io.jangada.api.v3lockpb.LockRequest;
-import io.jangada.api.v3lockpb.UnlockRequest;
 import io.jangada.frontend.log.UserText;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What a log may say of a request: its keys, names and ids. It copies only the fields that it
@@ -67,6 +38,56 @@ public final class RequestSummary {
 
     private static final int URLS_MAX = 8;
 
+    /**
+     * The fields that a line shows, by the name of the message, as {@code path=label}. Bytes are a
+     * key, which its {@code range_end} accompanies, and all else is a detail.
+     */
+    static final Map<String, List<String>> SHOWN =
+            """
+            WatchCreateRequest key=watch
+            KeyListRequest prefix=list
+            KeyUsageRequest prefix=list
+            CompactionRequest revision=compact_revision
+            LeaseGrantRequest ID=lease TTL=ttl
+            LeaseGrantResponse ID=lease
+            LeaseRevokeRequest ID=lease
+            LeaseTimeToLiveRequest ID=lease
+            LockRequest name=lock lease=lease
+            UnlockRequest key=delete
+            CampaignRequest name=lock lease=lease
+            ProclaimRequest leader.key=put
+            ResignRequest leader.key=delete
+            LeaderRequest name=list
+            AuthenticateRequest name=user
+            AuthUserAddRequest name=user
+            AuthUserGetRequest name=user
+            AuthUserDeleteRequest name=user
+            AuthUserChangePasswordRequest name=user
+            AuthUserGrantRoleRequest user=user role=role
+            AuthUserRevokeRoleRequest name=user role=role
+            AuthRoleAddRequest name=role
+            AuthRoleGetRequest role=role
+            AuthRoleDeleteRequest role=role
+            AuthRoleGrantPermissionRequest name=role perm.permType=permission perm.key=grant
+            AuthRoleRevokePermissionRequest role=role key=revoke
+            MemberAddRequest peerURLs=peer_urls isLearner=learner
+            MemberAddResponse member.ID=member
+            MemberUpdateRequest ID=member peerURLs=peer_urls
+            MemberRemoveRequest ID=member
+            MemberPromoteRequest ID=member
+            MemberReadmitRequest ID=member
+            StandbyRejoinRequest endpoints=source
+            StandbyFenceRequest action=action id=fence
+            MoveLeaderRequest targetID=member
+            AlarmRequest action=action alarm=alarm memberID=member
+            DowngradeRequest action=action version=version
+            """
+                    .lines()
+                    .map(row -> List.of(row.split(" ", -1)))
+                    .collect(Collectors.toMap(List::getFirst, row -> row.subList(1, row.size())));
+
+    private static final Set<String> IDS = Set.of("lease", "member", "fence");
+
     private final JsonArray keys = new JsonArray(1);
     private final JsonObject details = new JsonObject();
     private int keyCharacters;
@@ -76,12 +97,13 @@ public final class RequestSummary {
 
     public static RequestSummary of(Object request) {
         RequestSummary summary = new RequestSummary();
-        summary.addKeyValueRequest(request);
+        summary.add(request);
         return summary;
     }
 
-    private void addKeyValueRequest(Object request) {
-        switch (request) {
+    /** Adds a request, or the ids that the member has chosen in a response. */
+    void add(Object message) {
+        switch (message) {
             case PutRequest put -> {
                 addKey("put", "", put.getKey(), ByteString.EMPTY);
                 addId("lease", put.getLease());
@@ -94,105 +116,48 @@ public final class RequestSummary {
                 addTxn(txn, "", true);
                 addTxn(txn, "", false);
             }
-            case WatchCreateRequest watch ->
-                    addKey("watch", "", watch.getKey(), watch.getRangeEnd());
-            case KeyListRequest list -> addKey("list", list.getPrefix());
-            case KeyUsageRequest usage -> addKey("list", usage.getPrefix());
             case Struct page when page.containsFields("key") ->
                     addKey("list", "", base64(page, "key"), base64(page, "range_end"));
-            case CompactionRequest compact ->
-                    details.addProperty("compact_revision", compact.getRevision());
-            default -> addLeaseOrLockRequest(request);
-        }
-    }
-
-    private void addLeaseOrLockRequest(Object request) {
-        switch (request) {
-            case LeaseGrantRequest grant -> {
-                addId("lease", grant.getID());
-                details.addProperty("ttl", grant.getTTL());
-            }
-            case LeaseRevokeRequest revoke -> addId("lease", revoke.getID());
-            case LeaseTimeToLiveRequest ttl -> addId("lease", ttl.getID());
-            case LockRequest lock -> {
-                addKey("lock", lock.getName());
-                addId("lease", lock.getLease());
-            }
-            case UnlockRequest unlock -> addKey("delete", unlock.getKey());
-            case CampaignRequest campaign -> {
-                addKey("lock", campaign.getName());
-                addId("lease", campaign.getLease());
-            }
-            case ProclaimRequest proclaim -> addKey("put", proclaim.getLeader().getKey());
-            case ResignRequest resign -> addKey("delete", resign.getLeader().getKey());
-            case LeaderRequest leader -> addKey("list", leader.getName());
-            default -> addAuthRequest(request);
-        }
-    }
-
-    private void addAuthRequest(Object request) {
-        switch (request) {
-            case AuthenticateRequest login -> addName("user", login.getName());
-            case AuthUserAddRequest add -> addName("user", add.getName());
-            case AuthUserGetRequest get -> addName("user", get.getName());
-            case AuthUserDeleteRequest delete -> addName("user", delete.getName());
-            case AuthUserChangePasswordRequest change -> addName("user", change.getName());
-            case AuthUserGrantRoleRequest grant -> {
-                addName("user", grant.getUser());
-                addName("role", grant.getRole());
-            }
-            case AuthUserRevokeRoleRequest revoke -> {
-                addName("user", revoke.getName());
-                addName("role", revoke.getRole());
-            }
-            case AuthRoleAddRequest add -> addName("role", add.getName());
-            case AuthRoleGetRequest get -> addName("role", get.getRole());
-            case AuthRoleDeleteRequest delete -> addName("role", delete.getRole());
-            case AuthRoleGrantPermissionRequest grant -> {
-                addName("role", grant.getName());
-                addName("permission", grant.getPerm().getPermType().name());
-                addKey("grant", "", grant.getPerm().getKey(), grant.getPerm().getRangeEnd());
-            }
-            case AuthRoleRevokePermissionRequest revoke -> {
-                addName("role", revoke.getRole());
-                addKey("revoke", "", revoke.getKey(), revoke.getRangeEnd());
-            }
-            default -> addClusterRequest(request);
-        }
-    }
-
-    private void addClusterRequest(Object request) {
-        switch (request) {
-            case MemberAddRequest add -> {
-                addUrls(add.getPeerURLsList());
-                details.addProperty("learner", add.getIsLearner());
-            }
-            case MemberUpdateRequest update -> {
-                addId("member", update.getID());
-                addUrls(update.getPeerURLsList());
-            }
-            case MemberRemoveRequest remove -> addId("member", remove.getID());
-            case MemberPromoteRequest promote -> addId("member", promote.getID());
-            case MemberReadmitRequest readmit -> addId("member", readmit.getID());
             case StandbyPromoteRequest promote ->
-                    addName("mode", promote.getForce() ? "FORCED" : "PLANNED");
-            case StandbyRejoinRequest rejoin -> addName("source", rejoin.getEndpoints());
-            case StandbyFenceRequest fence -> {
-                addName("action", fence.getAction().name());
-                addId("fence", fence.getId());
-            }
-            case MoveLeaderRequest move -> addId("member", move.getTargetID());
-            case AlarmRequest alarm -> {
-                addName("action", alarm.getAction().name());
-                addName("alarm", alarm.getAlarm().name());
-                addId("member", alarm.getMemberID());
-            }
-            case DowngradeRequest downgrade -> {
-                addName("action", downgrade.getAction().name());
-                addName("version", downgrade.getVersion());
+                    details.addProperty("mode", promote.getForce() ? "FORCED" : "PLANNED");
+            case Message other -> {
+                for (String shown :
+                        SHOWN.getOrDefault(other.getDescriptorForType().getName(), List.of())) {
+                    int equals = shown.indexOf('=');
+                    addField(other, shown.substring(0, equals), shown.substring(equals + 1));
+                }
             }
             default -> {}
         }
+    }
+
+    private void addField(Message message, String path, String label) {
+        String[] names = path.split("\\.", 2);
+        switch (valueOf(message, names[0])) {
+            case Message inner -> addField(inner, names[1], label);
+            case ByteString key ->
+                    addKey(
+                            label,
+                            "",
+                            key,
+                            valueOf(message, "range_end") instanceof ByteString end
+                                    ? end
+                                    : ByteString.EMPTY);
+            case Long id when IDS.contains(label) -> addId(label, id);
+            case Long number -> details.addProperty(label, number);
+            case Boolean flag -> details.addProperty(label, flag);
+            case String name -> details.addProperty(label, AuditText.of(name));
+            case EnumValueDescriptor choice ->
+                    details.addProperty(
+                            label, choice.getIndex() < 0 ? "UNRECOGNIZED" : choice.getName());
+            case List<?> urls -> addUrls(label, urls);
+            case null, default -> throw new IllegalArgumentException("no line can show " + path);
+        }
+    }
+
+    private static @Nullable Object valueOf(Message message, String name) {
+        FieldDescriptor field = message.getDescriptorForType().findFieldByName(name);
+        return field == null ? null : message.getField(field);
     }
 
     /** {@code branch} is that of the outermost transaction, and empty for that one itself. */
@@ -220,10 +185,6 @@ public final class RequestSummary {
                 addKey("get", branch, range.getKey(), range.getRangeEnd());
             }
         }
-    }
-
-    private void addKey(String op, ByteString key) {
-        addKey(op, "", key, ByteString.EMPTY);
     }
 
     private void addKey(String op, String branch, ByteString key, ByteString end) {
@@ -260,10 +221,6 @@ public final class RequestSummary {
         }
     }
 
-    private void addName(String field, String name) {
-        details.addProperty(field, AuditText.of(name));
-    }
-
     /** Ids are hexadecimal, as the command line prints them. Zero means none. */
     private void addId(String field, long id) {
         if (id != 0) {
@@ -272,24 +229,16 @@ public final class RequestSummary {
     }
 
     /** What precedes an at sign in a URL may be a password. */
-    private void addUrls(List<String> urls) {
+    private void addUrls(String label, List<?> urls) {
         JsonArray texts = new JsonArray();
         urls.stream()
                 .limit(URLS_MAX)
+                .map(Object::toString)
                 .forEach(url -> texts.add(AuditText.of(url.substring(url.lastIndexOf('@') + 1))));
         if (urls.size() > URLS_MAX) {
             texts.add(AuditText.TRUNCATED);
         }
-        details.add("peer_urls", texts);
-    }
-
-    /** Adds the ids that the member has chosen. */
-    void addResponse(Object response) {
-        switch (response) {
-            case LeaseGrantResponse granted -> addId("lease", granted.getID());
-            case MemberAddResponse added -> addId("member", added.getMember().getID());
-            default -> {}
-        }
+        details.add(label, texts);
     }
 
     void addTo(JsonObject line) {

@@ -131,7 +131,10 @@ public final class GrpcMethodCounters implements CallObserver {
     public void start(CallContext call) {
         started.increment();
         versions.count(RequestHeaders.value(call.headers(), VERSION), isUnary);
-        call.observe(readOnlyTxns == null ? this : new TxnCall());
+        call.observe(this);
+        if (readOnlyTxns != null) {
+            call.observe(new TxnTimer());
+        }
     }
 
     @Override
@@ -153,13 +156,9 @@ public final class GrpcMethodCounters implements CallObserver {
 
     @Override
     public void onClosed(Status status, long elapsedNanos) {
-        countStatus(status, elapsedNanos, durations);
-    }
-
-    private void countStatus(Status status, long elapsedNanos, @Nullable Durations ofType) {
         handled.incrementAndGet(status.getCode().value());
-        if (ofType != null) {
-            (status.isOk() ? ofType.succeeded : ofType.failed).record(elapsedNanos);
+        if (durations != null && readOnlyTxns == null) {
+            (status.isOk() ? durations.succeeded : durations.failed).record(elapsedNanos);
         }
         if (measuresLatency) {
             latency.record(elapsedNanos);
@@ -170,12 +169,11 @@ public final class GrpcMethodCounters implements CallObserver {
     }
 
     /** Only the request tells the type under which a transaction is timed. */
-    private final class TxnCall implements CallObserver {
+    private final class TxnTimer implements CallObserver {
         private volatile boolean isReadOnly;
 
         @Override
         public void onRequest(Object request) {
-            GrpcMethodCounters.this.onRequest(request);
             isReadOnly =
                     request instanceof TxnRequest txn
                             && hasOnlyRanges(txn.getSuccessList())
@@ -183,23 +181,14 @@ public final class GrpcMethodCounters implements CallObserver {
         }
 
         @Override
-        public void onResponse(Object response) {
-            GrpcMethodCounters.this.onResponse(response);
-        }
-
-        @Override
         public void onClosed(Status status, long elapsedNanos) {
-            countStatus(status, elapsedNanos, isReadOnly ? readOnlyTxns : durations);
+            Durations ofType = Objects.requireNonNull(isReadOnly ? readOnlyTxns : durations);
+            (status.isOk() ? ofType.succeeded : ofType.failed).record(elapsedNanos);
         }
 
         /** etcd counts a nested transaction as a write, whatever it contains. */
         private static boolean hasOnlyRanges(List<RequestOp> branch) {
-            for (RequestOp operation : branch) {
-                if (!operation.hasRequestRange()) {
-                    return false;
-                }
-            }
-            return true;
+            return branch.stream().allMatch(RequestOp::hasRequestRange);
         }
     }
 

@@ -18,13 +18,15 @@ import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
+import io.jangada.api.etcdserverpb.LeaseGrantResponse;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.api.etcdserverpb.MemberAddResponse;
 import io.jangada.api.etcdserverpb.MemberRemoveRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
+import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.client.Client;
-import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.config.StartupException;
@@ -157,13 +159,40 @@ final class AuditedMemberTest {
         }
     }
 
+    /** A summary throws if its message lacks a field that it is to show. */
+    private static void assertEveryShownFieldExists(TestMember member) throws Exception {
+        List<Message> messages =
+                new ArrayList<>(
+                        List.of(
+                                WatchCreateRequest.getDefaultInstance(),
+                                LeaseGrantResponse.getDefaultInstance(),
+                                MemberAddResponse.getDefaultInstance()));
+        member.services().methods().forEach(method -> messages.add(method.requestPrototype()));
+        messages.forEach(RequestSummary::of);
+        assertThat(messages.stream().map(message -> message.getDescriptorForType().getName()))
+                .containsAll(RequestSummary.SHOWN.keySet());
+    }
+
     @Test
     void recordsChangesOnEveryTransportAndClassifiesEveryMethod() throws Exception {
         try (TestMember member = start()) {
-            assertThat(member.services().methods().stream().map(ServiceMethod::name))
-                    .as("the methods that MethodKind must list")
-                    .isNotEmpty()
-                    .allMatch(MethodKind::isClassified);
+            assertThat(
+                            member.services().methods().stream()
+                                    .filter(method ->
+                                            MethodKind.of(method.name()) == MethodKind.ADMIN)
+                                    .map(method -> method.descriptor().getBareMethodName()))
+                    .as("the methods that MethodKind need not list")
+                    .containsExactlyInAnyOrder(
+                            """
+                            Compact MemberAdd MemberRemove MemberUpdate MemberPromote
+                            Alarm Defragment Hash HashKV Snapshot MoveLeader Downgrade
+                            AuthEnable AuthDisable UserAdd UserDelete UserChangePassword
+                            UserGrantRole UserRevokeRole RoleAdd RoleDelete
+                            RoleGrantPermission RoleRevokePermission MemberReadmit BackupNow
+                            Verify Promote Switchover Cancel Rejoin Fence Probe
+                            """
+                                    .split("\\s"));
+            assertEveryShownFieldExists(member);
             assertThat(MethodKind.of("some.New/Method")).isEqualTo(MethodKind.ADMIN);
 
             var kv = KVGrpc.newBlockingStub(member.channel());

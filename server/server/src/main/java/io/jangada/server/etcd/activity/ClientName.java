@@ -5,13 +5,7 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.tls.Names;
 import io.netty.util.NetUtil;
 
-import org.jspecify.annotations.Nullable;
-
 import java.net.InetAddress;
-import java.security.cert.X509Certificate;
-
-import javax.net.ssl.SSLPeerUnverifiedException;
-import javax.net.ssl.SSLSession;
 
 /**
  * Names a client. It has no port, so that a client that reconnects for each call stays one.
@@ -21,29 +15,9 @@ import javax.net.ssl.SSLSession;
 record ClientName(String user, String certificate, InetAddress address) {
     static final int CHARACTERS_MAX = 64;
 
-    /** The key under which a TLS session keeps the name, which is costly to parse. */
-    private static final String SESSION_KEY = ClientName.class.getName();
-
     static ClientName of(CallContext call, String user) {
-        String certificate = user.isEmpty() ? commonName(call.sslSession()) : "";
+        String certificate = user.isEmpty() ? cut(Names.ofPeer(call.sslSession())) : "";
         return new ClientName(cut(user), certificate, call.clientAddress());
-    }
-
-    private static String commonName(@Nullable SSLSession session) {
-        if (session == null) {
-            return "";
-        }
-        if (session.getValue(SESSION_KEY) instanceof String known) {
-            return known;
-        }
-        String name;
-        try {
-            name = cut(Names.common((X509Certificate) session.getPeerCertificates()[0]));
-        } catch (SSLPeerUnverifiedException _) {
-            name = "";
-        }
-        session.putValue(SESSION_KEY, name);
-        return name;
     }
 
     private static String cut(String name) {
