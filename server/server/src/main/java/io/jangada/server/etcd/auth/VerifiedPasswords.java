@@ -2,18 +2,15 @@ package io.jangada.server.etcd.auth;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.jspecify.annotations.Nullable;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
 
-import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.LongSupplier;
-
-import javax.crypto.KeyGenerator;
-import javax.crypto.Mac;
 
 /**
  * Caches successful password checks for up to a minute. Each etcdctl command logs in, within its
@@ -27,54 +24,38 @@ final class VerifiedPasswords {
     private final BiPredicate<String, String> fullCheck;
     private final LongSupplier nanoTime;
 
-    private final Set<ByteBuffer> fingerprints = new HashSet<>();
-    private long clearedNanos;
+    private final byte[] key = new byte[32];
 
-    /**
-     * Created at the first login, because loading the security providers would slow every start.
-     */
-    private @Nullable Mac mac;
+    // Guarded by this.
+    private final Set<HashCode> fingerprints = new HashSet<>();
+    private long clearedNanos;
 
     VerifiedPasswords(BiPredicate<String, String> fullCheck, LongSupplier nanoTime) {
         this.fullCheck = fullCheck;
         this.nanoTime = nanoTime;
         this.clearedNanos = nanoTime.getAsLong();
-    }
-
-    private static Mac newMac() {
-        try {
-            Mac keyed = Mac.getInstance("HmacSHA256");
-            keyed.init(KeyGenerator.getInstance("HmacSHA256").generateKey());
-            return keyed;
-        } catch (GeneralSecurityException missing) {
-            throw new IllegalStateException("this Java runtime lacks HmacSHA256", missing);
-        }
+        new SecureRandom().nextBytes(key);
     }
 
     boolean matches(String password, String hash) {
-        ByteBuffer fingerprint;
-        synchronized (this) {
-            if (mac == null) {
-                mac = newMac();
-            }
-            long now = nanoTime.getAsLong();
-            if (now - clearedNanos >= LIFETIME_NANOS || fingerprints.size() >= ENTRIES_MAX) {
-                fingerprints.clear();
-                clearedNanos = now;
-            }
-            // The stored hash is included, so a change of the password takes effect at once.
-            String both = hash.length() + ":" + hash + password;
-            fingerprint = ByteBuffer.wrap(mac.doFinal(both.getBytes(UTF_8)));
-            if (fingerprints.contains(fingerprint)) {
-                return true;
+        // The stored hash is included, so a change of the password takes effect at once.
+        HashCode fingerprint =
+                Hashing.hmacSha256(key).hashString(hash.length() + ":" + hash + password, UTF_8);
+        boolean matches = isKnown(fingerprint) || fullCheck.test(password, hash);
+        if (matches) {
+            synchronized (this) {
+                fingerprints.add(fingerprint);
             }
         }
-        if (!fullCheck.test(password, hash)) {
-            return false;
+        return matches;
+    }
+
+    private synchronized boolean isKnown(HashCode fingerprint) {
+        long now = nanoTime.getAsLong();
+        if (now - clearedNanos >= LIFETIME_NANOS || fingerprints.size() >= ENTRIES_MAX) {
+            fingerprints.clear();
+            clearedNanos = now;
         }
-        synchronized (this) {
-            fingerprints.add(fingerprint);
-        }
-        return true;
+        return fingerprints.contains(fingerprint);
     }
 }

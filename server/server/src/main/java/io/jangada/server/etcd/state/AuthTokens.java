@@ -1,12 +1,12 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.DurableDatabase;
+import io.jangada.frontend.call.CallerSource;
 import io.jangada.frontend.memory.StateMemory;
 import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
-import io.jangada.server.etcd.state.SimpleTokens.SimpleToken;
 
 import org.jspecify.annotations.Nullable;
 
@@ -66,10 +66,9 @@ public final class AuthTokens {
     private final SimpleTokens tokens = new SimpleTokens();
     private final AtomicLong heapBytes = new AtomicLong();
     private volatile @Nullable StateMemory memory;
-    private long lastExpiryNanos;
 
-    /** No simple token was last used before this time. */
-    private volatile long oldestUseNanos;
+    /** When {@link #dropExpired} may next find a token. */
+    private volatile long nextExpiryNanos;
 
     private volatile boolean caughtUp;
 
@@ -99,8 +98,7 @@ public final class AuthTokens {
         this.clock = clock;
         this.wallClock = wallClock;
         this.ttlNanos = ttl.toNanos();
-        this.lastExpiryNanos = clock.getAsLong();
-        this.oldestUseNanos = lastExpiryNanos;
+        this.nextExpiryNanos = clock.getAsLong();
         this.local = new LocalTokens(random, clock, ttlNanos);
         this.sessions = new ConsoleSessions(random, clock, ttlNanos, () -> onRevocation.run());
     }
@@ -152,9 +150,8 @@ public final class AuthTokens {
 
     /** Applies a login entry, which makes its token valid on this member. */
     public void applyLogin(Bytes login, long index) {
-        long now = clock.getAsLong();
         boolean _ = dropExpired();
-        if (login.at(0) == LOGIN_TAG && add(login, index, now)) {
+        if (login.at(0) == LOGIN_TAG && add(login, index)) {
             records.accept(RECORD_PREFIX + index, login);
             limitRootTokens();
         }
@@ -175,53 +172,74 @@ public final class AuthTokens {
     private void limitRootTokens() {
         StateMemory state = memory;
         if (state != null
-                && tokens.count(AuthStore.ROOT) > ROOT_TOKENS_KEPT
-                && !state.hasRoom(Use.TOKENS, StateCosts.ofToken(AuthStore.ROOT))) {
-            drop(tokens.leastRecentlyUsed(AuthStore.ROOT));
+                && !state.hasRoom(Use.TOKENS, StateCosts.ofToken(AuthStore.ROOT))
+                && tokens.leastRecentlyUsed(AuthStore.ROOT, ROOT_TOKENS_KEPT)
+                        instanceof Login oldest) {
+            drop(oldest);
         }
     }
 
     /** Drops expired tokens, at most once a second. Returns whether it has looked for them. */
     boolean dropExpired() {
-        long now = clock.getAsLong();
-        if (now - lastExpiryNanos < EXPIRY_INTERVAL_NANOS) {
+        if (!isExpiryDue()) {
             return false;
         }
-        lastExpiryNanos = now;
-        SimpleToken expired;
-        while ((expired = tokens.findUnusedSince(now - ttlNanos)) != null) {
-            drop(expired);
-        }
-        oldestUseNanos = tokens.oldestUseNanos(now);
+        long now = clock.getAsLong();
+        long unusedNanos =
+                tokens.users().stream().mapToLong(user -> dropExpired(user, now)).max().orElse(0);
+        nextExpiryNanos = now + Math.max(EXPIRY_INTERVAL_NANOS, ttlNanos - unusedNanos);
         return true;
+    }
+
+    /** Returns for how long at most the user's remaining tokens have been unused. */
+    private long dropExpired(String user, long now) {
+        while (tokens.first(user) instanceof Login first) {
+            if (now - first.queuedNanos <= ttlNanos) {
+                return now - first.queuedNanos;
+            } else if (now - first.lastUsedNanos <= ttlNanos) {
+                tokens.requeue(first);
+            } else {
+                drop(first);
+            }
+        }
+        return 0;
     }
 
     /** Whether {@link #dropExpired} may find a token. Any thread. */
     boolean isExpiryDue() {
-        return heapBytes.get() > 0 && clock.getAsLong() - oldestUseNanos > ttlNanos;
+        return heapBytes.get() > 0 && clock.getAsLong() - nextExpiryNanos > 0;
     }
 
-    private boolean add(Bytes login, long index, long now) {
+    private boolean add(Bytes login, long index) {
         String user = login.slice(USER_OFFSET, login.size()).text();
         AuthStore.User account = auth.get().state().users().get(user);
         if (account == null || !auth.get().isEnabled()) {
             return false;
         }
-        String token = token(login, index);
-        SimpleToken added =
-                new SimpleToken(
-                        indexSuffix(token), token, user, account.hash(), now - ageNanos(login));
-        if (tokens.add(added)) {
-            heapBytes.addAndGet(StateCosts.ofToken(user));
+        if (tokens.find(Long.toString(index)) instanceof Login replaced) {
+            drop(replaced);
         }
-        oldestUseNanos = tokens.oldestUseNanos(now);
+        long now = clock.getAsLong();
+        long ageNanos = ageNanos(login);
+        tokens.add(
+                new Login(
+                        Long.toString(index),
+                        token(login, index),
+                        user,
+                        account.hash(),
+                        now - ageNanos));
+        long dueInNanos = Math.max(EXPIRY_INTERVAL_NANOS, ttlNanos - ageNanos);
+        if (heapBytes.getAndAdd(StateCosts.ofToken(user)) == 0
+                || dueInNanos < nextExpiryNanos - now) {
+            nextExpiryNanos = now + dueInNanos;
+        }
         return true;
     }
 
-    private void drop(SimpleToken stored) {
+    private void drop(Login stored) {
         tokens.remove(stored);
         heapBytes.addAndGet(-StateCosts.ofToken(stored.user));
-        records.accept(RECORD_PREFIX + stored.index, null);
+        records.accept(RECORD_PREFIX + stored.name, null);
     }
 
     /**
@@ -229,12 +247,11 @@ public final class AuthTokens {
      * there. A record is deleted atomically with the command that invalidates its token.
      */
     void keepIn(DurableDatabase database) {
-        long now = clock.getAsLong();
         database.records()
                 .forEach((name, login) -> {
                     if (name.startsWith(RECORD_PREFIX)) {
                         long index = Long.parseLong(name.substring(RECORD_PREFIX.length()));
-                        boolean _ = add(login, index, now);
+                        boolean _ = add(login, index);
                     }
                 });
         records = database::setRecord;
@@ -266,8 +283,11 @@ public final class AuthTokens {
             AuthStore.State before = lastCheckedState;
             lastCheckedState = state;
             // All tokens of a user have the same hash, because this follows every change.
-            tokens.ofUsers(stored -> !state.enabled() || !stored.isValidIn(state))
-                    .forEach(this::drop);
+            for (String user : tokens.users()) {
+                while (tokens.first(user) instanceof Login first && !first.isValidIn(state)) {
+                    drop(first);
+                }
+            }
             sessions.endInvalidated(state);
             if (before.enabled() != state.enabled() || !keepsPasswords(before, state)) {
                 onRevocation.run();
@@ -305,19 +325,27 @@ public final class AuthTokens {
         if (ConsoleSessions.isSession(token)) {
             return sessions.caller(token, auth.get().state());
         }
-        if (jwt != null) {
-            return jwt.caller(token);
-        }
-        SimpleToken stored = tokens.find(indexSuffix(token));
-        AuthStore now = auth.get();
-        long time = clock.getAsLong();
-        if (stored == null
-                || !stored.matches(token)
-                || time - stored.lastUsedNanos > ttlNanos
-                || !stored.isValidIn(now.state())) {
-            return null;
-        }
-        stored.lastUsedNanos = time;
-        return new Caller(stored.user, now.revision());
+        return jwt != null ? jwt.caller(token) : use(find(token));
+    }
+
+    /**
+     * Like {@link #caller}, for each step of a call. It looks a known simple token up only once.
+     */
+    public CallerSource resolve(String token) {
+        Login stored = jwt == null ? find(token) : null;
+        return stored != null ? () -> use(stored) : () -> caller(token);
+    }
+
+    private @Nullable Login find(String token) {
+        return tokens.find(indexSuffix(token)) instanceof Login stored && stored.matches(token)
+                ? stored
+                : null;
+    }
+
+    /** A token that was dropped stays invalid, even if its user gets the same password again. */
+    private @Nullable Caller use(@Nullable Login stored) {
+        return stored != null && stored.equals(tokens.find(stored.name))
+                ? stored.use(auth.get().state(), clock.getAsLong(), ttlNanos)
+                : null;
     }
 }

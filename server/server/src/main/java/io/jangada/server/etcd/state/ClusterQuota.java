@@ -3,7 +3,7 @@ package io.jangada.server.etcd.state;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 
-import java.util.Map;
+import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -22,14 +22,6 @@ public final class ClusterQuota {
     private final MemberAttributes attributes;
 
     private volatile Supplier<Members> members = () -> Members.NONE;
-    private volatile Lowest lowest = new Lowest(Members.NONE, Map.of(), NONE, false);
-
-    /** The lowest published quota, and what it was computed from. Every write asks for it. */
-    private record Lowest(
-            Members members,
-            Map<ServerId, PublishAttributes> attributes,
-            long bytes,
-            boolean includesSelf) {}
 
     /**
      * @param configuredBytes this member's flag; positive
@@ -45,31 +37,18 @@ public final class ClusterQuota {
         members = configuration;
     }
 
-    /** Returns the quota that this member's proposals carry, and that it reports. */
-    @SuppressWarnings("ReferenceEquality") // A change replaces these immutable objects.
+    /** Returns the quota that this member's proposals carry. The {@link ServingState} keeps it. */
     public long effectiveBytes() {
-        Members configuration = members.get();
-        Map<ServerId, PublishAttributes> table = attributes.all();
-        Lowest known = lowest;
-        if (known.members != configuration || known.attributes != table) {
-            SortedMap<ServerId, Long> quotas = published(configuration, table);
-            long bytes = quotas.values().stream().reduce(NONE, Math::min);
-            known = new Lowest(configuration, table, bytes, quotas.containsKey(self));
-            lowest = known;
-        }
-        return known.includesSelf ? known.bytes : Math.min(known.bytes, configuredBytes);
+        SortedMap<ServerId, Long> quotas = published();
+        quotas.putIfAbsent(self, configuredBytes);
+        return Collections.min(quotas.values());
     }
 
     /** Returns the quotas of the current members that have published one. */
     public SortedMap<ServerId, Long> published() {
-        return published(members.get(), attributes.all());
-    }
-
-    private static SortedMap<ServerId, Long> published(
-            Members configuration, Map<ServerId, PublishAttributes> table) {
         SortedMap<ServerId, Long> quotas = new TreeMap<>();
-        for (ServerId member : configuration.all()) {
-            PublishAttributes each = table.get(member);
+        for (ServerId member : members.get().all()) {
+            PublishAttributes each = attributes.get(member);
             if (each != null && each.quotaBytes() > 0) {
                 quotas.put(member, each.quotaBytes());
             }

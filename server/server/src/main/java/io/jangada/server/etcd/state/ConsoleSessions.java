@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.state;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
@@ -8,10 +9,8 @@ import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
-import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,19 +33,12 @@ public final class ConsoleSessions {
     private static final String PREFIX = "console:";
     private static final int RANDOM_BYTES = 16;
 
-    private static final class Session {
-        final String token;
-        final String user;
-        final String hash;
+    private static final class Session extends Login {
         final long openedNanos;
-        volatile long lastUsedNanos;
 
         Session(String token, String user, String hash, long now) {
-            this.token = token;
-            this.user = user;
-            this.hash = hash;
+            super(nameOf(token), token, user, hash, now);
             this.openedNanos = now;
-            this.lastUsedNanos = now;
         }
     }
 
@@ -90,17 +82,13 @@ public final class ConsoleSessions {
 
     /** A user who logs in again and again must not sign the others out. */
     private void endOneOfBusiestUser() {
-        Map<String, Integer> counts = new HashMap<>();
-        Map<Session, Long> unusedNanos = new HashMap<>();
+        Multiset<String> users = HashMultiset.create();
+        byName.values().forEach(session -> users.add(session.user));
         long now = clock.getAsLong();
-        for (Session session : byName.values()) {
-            counts.merge(session.user, 1, Integer::sum);
-            unusedNanos.put(session, now - session.lastUsedNanos);
-        }
-        unusedNanos.keySet().stream()
+        byName.values().stream()
                 .max(
-                        Comparator.<Session>comparingInt(each -> counts.getOrDefault(each.user, 0))
-                                .thenComparingLong(each -> unusedNanos.getOrDefault(each, 0L)))
+                        Comparator.<Session>comparingInt(each -> users.count(each.user))
+                                .thenComparingLong(each -> now - each.lastUsedNanos))
                 .ifPresent(oldest -> endIf(oldest::equals));
     }
 
@@ -112,14 +100,9 @@ public final class ConsoleSessions {
     /** Returns the session's user and notes the use, or returns null if the token is invalid. */
     @Nullable Caller caller(String token, AuthStore.State users) {
         Session session = byName.get(nameOf(token));
-        if (session == null
-                || !MessageDigest.isEqual(session.token.getBytes(UTF_8), token.getBytes(UTF_8))
-                || isExpired(session)
-                || !isValidIn(users, session)) {
-            return null;
-        }
-        session.lastUsedNanos = clock.getAsLong();
-        return new Caller(session.user, users.revision());
+        return session != null && session.matches(token) && !isExpired(session)
+                ? session.use(users, clock.getAsLong(), idleNanos)
+                : null;
     }
 
     /** Returns a test of whether the token's session is over, which does not count as a use. */
@@ -144,11 +127,7 @@ public final class ConsoleSessions {
 
     /** Ends the sessions whose password is gone, and all if authentication is disabled. */
     void endInvalidated(AuthStore.State users) {
-        endIf(session -> !isValidIn(users, session));
-    }
-
-    private static boolean isValidIn(AuthStore.State users, Session session) {
-        return users.enabled() && AuthTokens.hasPassword(users, session.user, session.hash);
+        endIf(session -> !session.isValidIn(users));
     }
 
     private boolean isExpired(Session session) {

@@ -33,11 +33,6 @@ public final class MemberAttributes {
         return published.get(member);
     }
 
-    /** Returns the table, which is the same object until a member publishes. */
-    Map<ServerId, PublishAttributes> all() {
-        return published;
-    }
-
     /** Returns the member's name, or an empty string if it has not published one. */
     public String name(ServerId member) {
         PublishAttributes attributes = get(member);

@@ -1,69 +1,29 @@
 package io.jangada.server.etcd.state;
 
-import io.jangada.kv.auth.AuthStore;
-
 import org.jspecify.annotations.Nullable;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedSet;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Predicate;
 
 /**
- * The simple tokens by their index, their user and their last use. A use writes only to its token,
- * which moves in the queues when it reaches their front. Any thread may call {@link #find} and
+ * The simple tokens by their log index, and each user's by their last use. A use writes only to its
+ * token, which moves in the queue when it reaches the front. Any thread may call {@link #find} and
  * {@link #hasAny}; the apply thread owns the rest.
  */
 final class SimpleTokens {
-    /**
-     * A token with its user's password hash at the login, so that a password change invalidates it.
-     */
-    static final class SimpleToken {
-        /** The token's suffix: the log index, which is not secret. */
-        final String index;
+    private final Map<String, Login> byIndex = new ConcurrentHashMap<>();
+    private final Map<String, TreeSet<Login>> byUser = new ConcurrentHashMap<>();
 
-        final String user;
-        private final byte[] token;
-        private final String hash;
-        volatile long lastUsedNanos;
-
-        /** The use by which the queues order this token. */
-        private long queuedNanos;
-
-        SimpleToken(String index, String token, String user, String hash, long lastUsedNanos) {
-            this.index = index;
-            this.token = token.getBytes(StandardCharsets.UTF_8);
-            this.user = user;
-            this.hash = hash;
-            this.lastUsedNanos = lastUsedNanos;
-        }
-
-        /** Compares in constant time. */
-        boolean matches(String presented) {
-            return MessageDigest.isEqual(token, presented.getBytes(StandardCharsets.UTF_8));
-        }
-
-        boolean isValidIn(AuthStore.State state) {
-            return AuthTokens.hasPassword(state, user, hash);
-        }
-
-        private int compareUse(SimpleToken other) {
-            return queuedNanos == other.queuedNanos
-                    ? index.compareTo(other.index)
-                    : Long.signum(queuedNanos - other.queuedNanos);
-        }
+    private static int compareUse(Login one, Login other) {
+        return one.queuedNanos == other.queuedNanos
+                ? one.name.compareTo(other.name)
+                : Long.signum(one.queuedNanos - other.queuedNanos);
     }
 
-    private final Map<String, SimpleToken> byIndex = new ConcurrentHashMap<>();
-    private final TreeSet<SimpleToken> byUse = new TreeSet<>(SimpleToken::compareUse);
-    private final Map<String, TreeSet<SimpleToken>> byUser = new ConcurrentHashMap<>();
-
-    @Nullable SimpleToken find(String index) {
+    @Nullable Login find(String index) {
         return byIndex.get(index);
     }
 
@@ -71,69 +31,43 @@ final class SimpleTokens {
         return byUser.containsKey(user);
     }
 
-    int count(String user) {
-        return hasAny(user) ? queueOf(user).size() : 0;
-    }
-
-    private SortedSet<SimpleToken> queueOf(String user) {
-        return Objects.requireNonNull(byUser.get(user));
-    }
-
-    /** Returns false if the token replaces one with the same index. */
-    boolean add(SimpleToken token) {
-        SimpleToken replaced = byIndex.put(token.index, token);
-        if (replaced != null) {
-            dequeue(replaced);
-        }
-        enqueue(token);
-        return replaced == null;
-    }
-
-    void remove(SimpleToken token) {
-        byIndex.remove(token.index);
-        dequeue(token);
-    }
-
-    private void enqueue(SimpleToken token) {
+    /** Any token with the same index must have been removed. */
+    void add(Login token) {
         token.queuedNanos = token.lastUsedNanos;
-        byUse.add(token);
-        byUser.computeIfAbsent(token.user, _ -> new TreeSet<>(SimpleToken::compareUse)).add(token);
+        byIndex.put(token.name, token);
+        byUser.computeIfAbsent(token.user, _ -> new TreeSet<>(SimpleTokens::compareUse)).add(token);
     }
 
-    private void dequeue(SimpleToken token) {
-        byUse.remove(token);
-        queueOf(token.user).remove(token);
-        if (queueOf(token.user).isEmpty()) {
-            byUser.remove(token.user);
+    void remove(Login token) {
+        byIndex.remove(token.name);
+        byUser.computeIfPresent(
+                token.user, (_, queue) -> queue.remove(token) && queue.isEmpty() ? null : queue);
+    }
+
+    /** Returns the users who have a token. */
+    Set<String> users() {
+        return byUser.keySet();
+    }
+
+    /** Returns the front of the user's queue, which may have been used since it was queued. */
+    @Nullable Login first(String user) {
+        return byUser.get(user) instanceof TreeSet<Login> queue ? queue.first() : null;
+    }
+
+    /** Moves a token to the place of its last use. */
+    void requeue(Login token) {
+        TreeSet<Login> queue = Objects.requireNonNull(byUser.get(token.user));
+        queue.remove(token);
+        token.queuedNanos = token.lastUsedNanos;
+        queue.add(token);
+    }
+
+    /** Returns the user's least recently used token, if the user has more than {@code kept}. */
+    @Nullable Login leastRecentlyUsed(String user, int kept) {
+        TreeSet<Login> queue = byUser.get(user);
+        if (queue == null || queue.size() <= kept) {
+            return null;
         }
-    }
-
-    private void requeue(SimpleToken token) {
-        byUse.remove(token);
-        queueOf(token.user).remove(token);
-        enqueue(token);
-    }
-
-    /** Returns a token that was last used before {@code nanos}, or null if there is none. */
-    @Nullable SimpleToken findUnusedSince(long nanos) {
-        while (!byUse.isEmpty() && byUse.first().queuedNanos - nanos < 0) {
-            SimpleToken first = byUse.first();
-            if (first.lastUsedNanos - nanos < 0) {
-                return first;
-            }
-            requeue(first);
-        }
-        return null;
-    }
-
-    /** Returns a time before which no token was last used. */
-    long oldestUseNanos(long now) {
-        return byUse.isEmpty() ? now : byUse.first().queuedNanos;
-    }
-
-    /** The user must have a token. */
-    SimpleToken leastRecentlyUsed(String user) {
-        SortedSet<SimpleToken> queue = queueOf(user);
         // Bounded, because clients go on using their tokens.
         for (int left = queue.size();
                 left > 0 && queue.first().queuedNanos != queue.first().lastUsedNanos;
@@ -141,13 +75,5 @@ final class SimpleTokens {
             requeue(queue.first());
         }
         return queue.first();
-    }
-
-    /** Tests one token of each user, and returns all tokens of the users that match. */
-    List<SimpleToken> ofUsers(Predicate<SimpleToken> test) {
-        return byUser.values().stream()
-                .filter(queue -> test.test(queue.first()))
-                .flatMap(TreeSet::stream)
-                .toList();
     }
 }

@@ -91,6 +91,9 @@ public final class StoreEventLog implements ServerStateMachine.ApplyListener {
     /** An alarm that is still raised when the replay ends is logged once. */
     private void checkAlarm(long index) {
         Store current = store.get();
+        if (!alarm && !current.isFull()) {
+            return;
+        }
         long quota = quotaBytes.getAsLong();
         boolean raised = Replica.isOverQuota(current, quota);
         if (raised == alarm || index < recoveredIndex) {

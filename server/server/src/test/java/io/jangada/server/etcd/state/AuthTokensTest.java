@@ -2,11 +2,13 @@ package io.jangada.server.etcd.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.call.CallerSource;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.StateMemory;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
 
 import org.junit.jupiter.api.Test;
@@ -108,6 +110,18 @@ final class AuthTokensTest {
     }
 
     @Test
+    void callThatHasResolvedItsTokenNoticesItsEnd() {
+        CallerSource ann = tokens.resolve(applyLogin(tokens.newLoginEntry("ann")));
+        CallerSource root = tokens.resolve(applyLogin(tokens.newLoginEntry("root")));
+
+        apply(new AuthCommand.DeleteUser("ann"), new AuthCommand.AddUser("ann", "hers"));
+        assertThat(ann.caller()).isNull();
+        assertThat(root.caller()).isEqualTo(new Caller("root", auth.revision()));
+        minutes = 6;
+        assertThat(root.caller()).isNull();
+    }
+
+    @Test
     void reenablingAuthDoesNotReviveToken() {
         String before = applyLogin(tokens.newLoginEntry("ann"));
         apply(new AuthCommand.Disable());
@@ -151,6 +165,18 @@ final class AuthTokensTest {
         minutes = 6;
         assertThat(tokens.dropExpired()).isTrue();
         assertThat(tokens.bytesNeededFor("ann")).isZero();
+    }
+
+    @Test
+    void expiryKeepsATokenThatWasUsedMeanwhile() {
+        String used = applyLogin(tokens.newLoginEntry("ann"));
+        String _ = applyLogin(tokens.newLoginEntry("ann"));
+        assertThat(isValidAt(4, used)).isTrue();
+
+        minutes = 6;
+        assertThat(tokens.dropExpired()).isTrue();
+        assertThat(tokens.isExpiryDue()).isFalse();
+        assertThat(isValidAt(6, used)).isTrue();
     }
 
     @Test
