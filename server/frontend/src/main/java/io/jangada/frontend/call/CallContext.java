@@ -5,7 +5,6 @@ import io.jangada.frontend.memory.CallMemory;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.internal.timing.Phase;
-import io.jangada.node.internal.timing.PhaseListeners;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.concurrent.FastThreadLocal;
 
@@ -92,20 +91,6 @@ public abstract class CallContext implements Executor {
         RequestTimer current = timer;
         if (current != null) {
             current.enter(phase);
-        }
-    }
-
-    /**
-     * Runs {@code submit}, and lets the node report the phases of the proposal or read that it
-     * makes.
-     */
-    public final void submitToNode(Runnable submit) {
-        RequestTimer current = timer;
-        if (current == null) {
-            submit.run();
-        } else {
-            current.enter(Phase.QUEUE);
-            PhaseListeners.attach(current, submit);
         }
     }
 

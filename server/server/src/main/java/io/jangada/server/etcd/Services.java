@@ -11,7 +11,6 @@ import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.maintenance.ReflectionService;
 import io.jangada.server.etcd.rpc.Authenticator;
 import io.jangada.server.etcd.rpc.CallChecks;
-import io.jangada.server.etcd.rpc.MethodPermissions;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.UserRateLimiter;
 import io.jangada.server.etcd.state.AuthTokens;
@@ -31,7 +30,6 @@ import java.util.function.Supplier;
 public final class Services {
     private final List<ServiceMethod> methods;
     private final RequestExecutor executor;
-    private final Supplier<AuthStore> auth;
     private final CallChecks checks;
     private final GrpcMetrics callCounter;
     private final @Nullable AuditLog audit;
@@ -41,14 +39,12 @@ public final class Services {
     public Services(
             ServerConfig config,
             RequestExecutor executor,
-            Supplier<AuthStore> auth,
             AuthTokens tokens,
             ActivitySampler activity,
             @Nullable AuditLog audit,
             List<ServiceMethod> bound,
             @Nullable Consumer<ServiceCall> tracer) {
         this.executor = executor;
-        this.auth = auth;
         this.audit = audit;
         this.tracer = tracer;
         slowRequests =
@@ -62,6 +58,7 @@ public final class Services {
                         all.stream().map(ServiceMethod::descriptor).toList(),
                         config.extensiveMetrics());
         Replica replica = executor.replica();
+        Supplier<AuthStore> auth = replica::auth;
         SecurityConfig security = config.security();
         checks =
                 new CallChecks(
@@ -73,11 +70,7 @@ public final class Services {
                                 security.statusRequiresLogin(),
                                 replica.node()::isDiskFull,
                                 () -> replica.status().lastApplied()),
-                        new MethodPermissions(
-                                auth,
-                                security.secure(),
-                                security.statusRequiresLogin(),
-                                replica::hasCaughtUp),
+                        security.secure(),
                         new UserRateLimiter(auth, config.userRate(), System::nanoTime),
                         config.http().patroniDiscovery(),
                         activity);
@@ -102,7 +95,7 @@ public final class Services {
         if (audit != null) {
             call.observe(
                     new CallAudit(
-                            audit, () -> auth.get().isEnabled(), call, call.method().descriptor()));
+                            audit, executor.guard()::isEnabled, call, call.method().descriptor()));
         }
         if (slowRequests != null) {
             slowRequests.time(call, call.method().descriptor());

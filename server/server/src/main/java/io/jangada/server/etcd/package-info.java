@@ -5,9 +5,9 @@
  * checks. The services are in the sub-packages {@code kv}, {@code watch}, {@code lease}, {@code
  * lock}, {@code auth}, {@code session}, {@code cluster} and {@code maintenance}.
  *
- * <p>In {@link io.jangada.server.etcd.rpc}, {@code RequestExecutor} checks, proposes or reads, and
- * responds, and {@code CallContext} gives it a call's threads. {@code RequestMapper} and {@code
- * ResponseMapper} convert between protobuf and the store's types.
+ * <p>In {@link io.jangada.server.etcd.rpc}, {@code CallChecks} admits a call, a {@code Proposal} is
+ * one of its writes, and {@code RequestExecutor} reads and responds. {@code RequestMapper} and
+ * {@code ResponseMapper} convert between protobuf and the store's types.
  *
  * <p>In {@link io.jangada.server.etcd.state}, {@code Replica} is the services' access to the
  * replicated database, and {@code EtcdError} lists etcd's errors.

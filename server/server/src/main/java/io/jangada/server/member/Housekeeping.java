@@ -93,7 +93,7 @@ final class Housekeeping implements AutoCloseable {
                                 this::findAllowedVersion,
                                 // Only then is the cluster version settled.
                                 () -> forkGate.isOpen() && node.hasCaughtUp()),
-                        replica.forkRequest());
+                        replica.settings().fork());
         state.applied.connect(() -> {
             if (history.hasWork()) {
                 historySlot.wake();

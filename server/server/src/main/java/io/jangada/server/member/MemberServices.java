@@ -74,6 +74,7 @@ import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -223,46 +224,31 @@ final class MemberServices implements AutoCloseable {
                 new ServiceLimits(config.receiveBytesMax(), config.watchProgressInterval());
         Path storeDir = ServerDirectory.storeOf(config.dataDir());
         ActivitySampler activity = new ActivitySampler(memory, state.clock::now);
-        KvService kv = new KvService(executor, machine.compactionProgress());
         List<ServiceMethod> all =
-                Stream.of(
-                                ServiceMethods.kv(kv, kv::tryGet, kv::tryPut),
-                                ServiceMethods.maintenance(
-                                        new MaintenanceService(
-                                                executor,
-                                                new StopAdvisor(stopCheck, executor),
-                                                config.backupFormat(),
-                                                storeDir)),
-                                ServiceMethods.cluster(cluster),
-                                ServiceMethods.admin(
-                                        new ReadmissionService(
-                                                executor, cluster, lifecycle.bootGuard()),
-                                        new BackupNowService(executor, this::backupUploader)),
-                                ServiceMethods.watch(
-                                        new WatchService(
-                                                executor, state.watches, limits, activity)),
-                                ServiceMethods.lease(new LeaseService(executor, leaseRenewals)),
-                                ServiceMethods.lock(
-                                        new EtcdLockService(executor, state.watches, state.claims)),
-                                ServiceMethods.election(
-                                        new ElectionService(executor, state.watches, state.claims)),
-                                ServiceMethods.auth(
-                                        new AuthService(
-                                                executor, auth, state.tokens, config.bcryptCost())),
-                                ServiceMethods.session(new SessionService(executor)),
-                                ServiceMethods.keys(new KeysService(executor)),
-                                ServiceMethods.activity(
-                                        new ActivityService(
-                                                activity, executor::header, memory.advice())),
-                                ServiceMethods.standby(new StandbyService(executor, standbyLeader)),
-                                ServiceMethods.health(health))
-                        .flatMap(List::stream)
-                        .toList();
-
+                new ArrayList<>(new KvService(executor, machine.compactionProgress()).methods());
+        all.addAll(new AuthService(executor, auth, state.tokens, config.bcryptCost()).methods());
+        Stream.of(
+                        new MaintenanceService(
+                                executor,
+                                new StopAdvisor(stopCheck, executor),
+                                config.backupFormat(),
+                                storeDir),
+                        cluster,
+                        new ReadmissionService(executor, cluster, lifecycle.bootGuard()),
+                        new BackupNowService(executor, this::backupUploader),
+                        new WatchService(executor, state.watches, limits, activity),
+                        new LeaseService(executor, leaseRenewals),
+                        new EtcdLockService(executor, state.watches, state.claims),
+                        new ElectionService(executor, state.watches, state.claims),
+                        new SessionService(executor),
+                        new KeysService(executor),
+                        new ActivityService(activity, executor::header, memory.advice()),
+                        new StandbyService(executor, standbyLeader),
+                        health)
+                .forEach(service -> all.addAll(ServiceMethods.of(service)));
         return new Services(
                 config,
                 executor,
-                auth,
                 state.tokens,
                 activity,
                 audit,

@@ -2,18 +2,15 @@ package io.jangada.server.training;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.ServiceDescriptor;
 import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.FileDisk;
-import io.jangada.server.etcd.ServiceMethods;
+import io.jangada.server.support.TestMember;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
@@ -36,19 +33,15 @@ final class TrainingTest {
         }
         assertThat(folder.resolve("m3/member/store")).isDirectoryContaining("glob:**/engine-*");
         assertThat(Files.readAllLines(folder.resolve(Training.CALLED_METHODS)))
-                .containsExactlyElementsOf(methodsToTrain());
+                .containsExactlyElementsOf(methodsToTrain(folder.resolve("plain")));
     }
 
-    private static Set<String> methodsToTrain() throws ReflectiveOperationException {
+    private static Set<String> methodsToTrain(Path folder) throws Exception {
         Set<String> names = new TreeSet<>();
-        for (Method binding : ServiceMethods.class.getDeclaredMethods()) {
-            if (Modifier.isPublic(binding.getModifiers())) {
-                Class<?> grpc = binding.getParameterTypes()[0].getEnclosingClass();
-                var service =
-                        (ServiceDescriptor) grpc.getMethod("getServiceDescriptor").invoke(null);
-                service.getMethods().forEach(method -> names.add(method.getFullMethodName()));
-            }
+        try (TestMember member = TestMember.start(Files.createDirectory(folder))) {
+            member.services().methods().forEach(method -> names.add(method.name()));
         }
+        names.removeIf(name -> name.startsWith("grpc.reflection."));
         names.removeIf(name -> name.matches(REFUSED_BY_A_PLAIN_CLUSTER));
         return names;
     }

@@ -2,65 +2,58 @@ package io.jangada.server.etcd.auth;
 
 import com.google.protobuf.Message;
 
+import io.grpc.MethodDescriptor;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.authpb.Permission;
 import io.jangada.api.etcdserverpb.AuthDisableRequest;
-import io.jangada.api.etcdserverpb.AuthDisableResponse;
 import io.jangada.api.etcdserverpb.AuthEnableRequest;
-import io.jangada.api.etcdserverpb.AuthEnableResponse;
 import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthRoleAddRequest;
-import io.jangada.api.etcdserverpb.AuthRoleAddResponse;
 import io.jangada.api.etcdserverpb.AuthRoleDeleteRequest;
-import io.jangada.api.etcdserverpb.AuthRoleDeleteResponse;
 import io.jangada.api.etcdserverpb.AuthRoleGetRequest;
 import io.jangada.api.etcdserverpb.AuthRoleGetResponse;
 import io.jangada.api.etcdserverpb.AuthRoleGrantPermissionRequest;
-import io.jangada.api.etcdserverpb.AuthRoleGrantPermissionResponse;
 import io.jangada.api.etcdserverpb.AuthRoleListRequest;
 import io.jangada.api.etcdserverpb.AuthRoleListResponse;
 import io.jangada.api.etcdserverpb.AuthRoleRevokePermissionRequest;
-import io.jangada.api.etcdserverpb.AuthRoleRevokePermissionResponse;
 import io.jangada.api.etcdserverpb.AuthStatusRequest;
 import io.jangada.api.etcdserverpb.AuthStatusResponse;
 import io.jangada.api.etcdserverpb.AuthUserAddRequest;
-import io.jangada.api.etcdserverpb.AuthUserAddResponse;
 import io.jangada.api.etcdserverpb.AuthUserChangePasswordRequest;
-import io.jangada.api.etcdserverpb.AuthUserChangePasswordResponse;
 import io.jangada.api.etcdserverpb.AuthUserDeleteRequest;
-import io.jangada.api.etcdserverpb.AuthUserDeleteResponse;
 import io.jangada.api.etcdserverpb.AuthUserGetRequest;
 import io.jangada.api.etcdserverpb.AuthUserGetResponse;
 import io.jangada.api.etcdserverpb.AuthUserGrantRoleRequest;
-import io.jangada.api.etcdserverpb.AuthUserGrantRoleResponse;
 import io.jangada.api.etcdserverpb.AuthUserListRequest;
 import io.jangada.api.etcdserverpb.AuthUserListResponse;
 import io.jangada.api.etcdserverpb.AuthUserRevokeRoleRequest;
-import io.jangada.api.etcdserverpb.AuthUserRevokeRoleResponse;
-import io.jangada.api.etcdserverpb.AuthenticateRequest;
-import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.call.ServiceCall;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
-import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
+import io.jangada.server.etcd.rpc.Proposal;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequestMapper;
 import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 
-import java.util.function.BiFunction;
-import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * etcd's Auth service: users, roles and permissions. Passwords are hashed before they are written
- * to the log.
+ * etcd's Auth service: users, roles and permissions. Every call but a login has made a linearizable
+ * read in its checks, so the users and roles are current. Passwords are hashed before they are
+ * written to the log.
  */
-public final class AuthService implements AuthGrpc.AsyncService {
+public final class AuthService {
     private final RequestExecutor executor;
     private final Supplier<AuthStore> auth;
     private final PasswordHasher passwords;
@@ -74,185 +67,89 @@ public final class AuthService implements AuthGrpc.AsyncService {
         this.logins = new LoginHandler(executor, auth, tokens, passwords);
     }
 
-    private <T extends Message> void change(
-            AuthCommand command, StreamObserver<T> out, T response) {
-        executor.proposeAuthChange(CallContext.current(), command, out, response);
+    public List<ServiceMethod> methods() {
+        return AuthGrpc.getServiceDescriptor().getMethods().stream().map(this::bind).toList();
     }
 
-    @Override
-    public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> out) {
-        change(new AuthCommand.Enable(), out, AuthEnableResponse.getDefaultInstance());
+    @SuppressWarnings("unchecked") // Each method is served with its own type of response.
+    private ServiceMethod bind(MethodDescriptor<?, ?> method) {
+        if (method.equals(AuthGrpc.getAuthenticateMethod())) {
+            return ServiceMethod.of(AuthGrpc.getAuthenticateMethod(), logins::authenticate);
+        }
+        var marshaller =
+                (MethodDescriptor.PrototypeMarshaller<Message>) method.getResponseMarshaller();
+        Message empty = Objects.requireNonNull(marshaller.getMessagePrototype());
+        return ServiceMethod.of(
+                (MethodDescriptor<Object, Message>) method,
+                (request, out) -> serve(request, out, empty));
     }
 
-    @Override
-    public void authDisable(AuthDisableRequest request, StreamObserver<AuthDisableResponse> out) {
-        change(new AuthCommand.Disable(), out, AuthDisableResponse.getDefaultInstance());
+    /**
+     * @param empty the response to a change
+     */
+    private void serve(Object request, StreamObserver<Message> out, Message empty) {
+        ServiceCall call = (ServiceCall) CallContext.current();
+        Message found = read(request, call.caller(), auth.get().state());
+        if (found != null) {
+            executor.respond(out, found);
+            return;
+        }
+        Proposal write =
+                executor.newProposal(
+                        out::onError,
+                        (result, _) -> executor.respond(out, result.revision(), empty));
+        if (!(request instanceof AuthUserAddRequest
+                || request instanceof AuthUserChangePasswordRequest)) {
+            write.propose(toCommand(request));
+        } else if (write.requireRoot()) { // Other callers must not cause the costly hashing.
+            passwords.submit(call, () -> write.propose(toCommand(request)));
+        }
     }
 
-    @Override
-    public void authStatus(AuthStatusRequest request, StreamObserver<AuthStatusResponse> out) {
-        readAsRoot(
-                out,
-                state ->
-                        AuthStatusResponse.newBuilder()
-                                .setEnabled(state.enabled())
-                                .setAuthRevision(state.revision())
-                                .build());
-    }
-
-    /** Responds from the users and roles after a linearizable read. {@code read} may throw. */
-    private <T extends Message> void readAuthState(
-            StreamObserver<T> out, BiFunction<Caller, AuthStore.State, T> read) {
-        Caller caller = CallContext.current().caller();
-        executor.afterRead(
-                out, () -> executor.respond(out, read.apply(caller, auth.get().state())));
-    }
-
-    private <T extends Message> void readAsRoot(
-            StreamObserver<T> out, Function<AuthStore.State, T> read) {
-        readAuthState(
-                out,
-                (caller, state) -> {
-                    requireRoot(caller);
-                    return read.apply(state);
-                });
+    /** Returns null if the request is a change. */
+    private @Nullable Message read(Object request, Caller caller, AuthStore.State state) {
+        return switch (request) {
+            case AuthUserGetRequest get -> describeUser(get.getName(), caller, state);
+            case AuthRoleGetRequest get -> describeRole(get.getRole(), caller, state);
+            case AuthStatusRequest _ -> {
+                requireRoot(caller);
+                yield AuthStatusResponse.newBuilder()
+                        .setEnabled(state.enabled())
+                        .setAuthRevision(state.revision())
+                        .build();
+            }
+            case AuthUserListRequest _ -> {
+                requireRoot(caller);
+                yield AuthUserListResponse.newBuilder().addAllUsers(state.users().keySet()).build();
+            }
+            case AuthRoleListRequest _ -> {
+                requireRoot(caller);
+                yield AuthRoleListResponse.newBuilder()
+                        .addAllRoles(state.permissions().keySet())
+                        .build();
+            }
+            default -> null;
+        };
     }
 
     private void requireRoot(Caller caller) {
         EtcdError.throwIfRefused(auth.get().checkRoot(caller));
     }
 
-    /**
-     * Like {@link #change}, but builds the command on a password thread. Callers other than root
-     * are rejected before the costly hashing.
-     */
-    private <T extends Message> void changeWithPassword(
-            Supplier<AuthCommand> command, StreamObserver<T> out, T response) {
-        CallContext call = CallContext.current();
-        Refusal refusal = auth.get().checkRoot(call.caller());
-        if (refusal != null) {
-            executor.rejectAuthChange(call, refusal, out, response);
-        } else {
-            passwords.submit(call, out, () -> change(command.get(), out, response));
-        }
-    }
-
-    @Override
-    public void authenticate(
-            AuthenticateRequest request, StreamObserver<AuthenticateResponse> out) {
-        logins.authenticate(request, out);
-    }
-
-    @Override
-    public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> out) {
-        boolean noPassword = request.getOptions().getNoPassword();
-        changeWithPassword(
-                () ->
-                        new AuthCommand.AddUser(
-                                request.getName(),
-                                noPassword ? "" : passwords.hash(request.getPassword())),
-                out,
-                AuthUserAddResponse.getDefaultInstance());
-    }
-
-    @Override
-    public void userChangePassword(
-            AuthUserChangePasswordRequest request,
-            StreamObserver<AuthUserChangePasswordResponse> out) {
-        changeWithPassword(
-                () -> new AuthCommand.ChangePassword(request.getName(), newPasswordHash(request)),
-                out,
-                AuthUserChangePasswordResponse.getDefaultInstance());
-    }
-
-    /** A request with neither a password nor a hash sets a hash that no password matches. */
-    private String newPasswordHash(AuthUserChangePasswordRequest request) {
-        if (!request.getPassword().isEmpty()) {
-            return passwords.hash(request.getPassword());
-        }
-        return request.getHashedPassword().isEmpty()
-                ? passwords.unmatchableHash()
-                : request.getHashedPassword();
-    }
-
-    @Override
-    public void userDelete(
-            AuthUserDeleteRequest request, StreamObserver<AuthUserDeleteResponse> out) {
-        change(
-                new AuthCommand.DeleteUser(request.getName()),
-                out,
-                AuthUserDeleteResponse.getDefaultInstance());
-    }
-
     /** Users may read their own record. */
-    @Override
-    public void userGet(AuthUserGetRequest request, StreamObserver<AuthUserGetResponse> out) {
-        readAuthState(
-                out,
-                (caller, state) -> {
-                    if (!caller.name().equals(request.getName())) {
-                        requireRoot(caller);
-                    }
-                    AuthStore.User user = state.users().get(request.getName());
-                    if (user == null) {
-                        throw EtcdError.USER_NOT_FOUND.exception();
-                    }
-                    return AuthUserGetResponse.newBuilder().addAllRoles(user.roles()).build();
-                });
-    }
-
-    @Override
-    public void userList(AuthUserListRequest request, StreamObserver<AuthUserListResponse> out) {
-        readAsRoot(
-                out,
-                state ->
-                        AuthUserListResponse.newBuilder()
-                                .addAllUsers(state.users().keySet())
-                                .build());
-    }
-
-    @Override
-    public void userGrantRole(
-            AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> out) {
-        change(
-                new AuthCommand.GrantRole(request.getUser(), request.getRole()),
-                out,
-                AuthUserGrantRoleResponse.getDefaultInstance());
-    }
-
-    @Override
-    public void userRevokeRole(
-            AuthUserRevokeRoleRequest request, StreamObserver<AuthUserRevokeRoleResponse> out) {
-        change(
-                new AuthCommand.RevokeRole(request.getName(), request.getRole()),
-                out,
-                AuthUserRevokeRoleResponse.getDefaultInstance());
-    }
-
-    @Override
-    public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> out) {
-        change(
-                new AuthCommand.AddRole(request.getName()),
-                out,
-                AuthRoleAddResponse.getDefaultInstance());
-    }
-
-    @Override
-    public void roleDelete(
-            AuthRoleDeleteRequest request, StreamObserver<AuthRoleDeleteResponse> out) {
-        change(
-                new AuthCommand.DeleteRole(request.getRole()),
-                out,
-                AuthRoleDeleteResponse.getDefaultInstance());
+    private Message describeUser(String name, Caller caller, AuthStore.State state) {
+        if (!caller.name().equals(name)) {
+            requireRoot(caller);
+        }
+        AuthStore.User user = state.users().get(name);
+        if (user == null) {
+            throw EtcdError.USER_NOT_FOUND.exception();
+        }
+        return AuthUserGetResponse.newBuilder().addAllRoles(user.roles()).build();
     }
 
     /** Users may read the roles that they have. */
-    @Override
-    public void roleGet(AuthRoleGetRequest request, StreamObserver<AuthRoleGetResponse> out) {
-        readAuthState(out, (caller, state) -> describeRole(request.getRole(), caller, state));
-    }
-
-    private AuthRoleGetResponse describeRole(String role, Caller caller, AuthStore.State state) {
+    private Message describeRole(String role, Caller caller, AuthStore.State state) {
         AuthStore.User user = state.users().get(caller.name());
         if (user == null || !user.roles().contains(role)) {
             requireRoot(caller);
@@ -280,44 +177,54 @@ public final class AuthService implements AuthGrpc.AsyncService {
                 .build();
     }
 
-    @Override
-    public void roleList(AuthRoleListRequest request, StreamObserver<AuthRoleListResponse> out) {
-        readAsRoot(
-                out,
-                state ->
-                        AuthRoleListResponse.newBuilder()
-                                .addAllRoles(state.permissions().keySet())
-                                .build());
+    private AuthCommand toCommand(Object request) {
+        return switch (request) {
+            case AuthEnableRequest _ -> new AuthCommand.Enable();
+            case AuthDisableRequest _ -> new AuthCommand.Disable();
+            case AuthUserAddRequest add ->
+                    new AuthCommand.AddUser(
+                            add.getName(),
+                            add.getOptions().getNoPassword()
+                                    ? ""
+                                    : passwords.hash(add.getPassword()));
+            case AuthUserChangePasswordRequest change ->
+                    new AuthCommand.ChangePassword(change.getName(), newPasswordHash(change));
+            case AuthUserDeleteRequest delete -> new AuthCommand.DeleteUser(delete.getName());
+            case AuthUserGrantRoleRequest grant ->
+                    new AuthCommand.GrantRole(grant.getUser(), grant.getRole());
+            case AuthUserRevokeRoleRequest revoke ->
+                    new AuthCommand.RevokeRole(revoke.getName(), revoke.getRole());
+            case AuthRoleAddRequest add -> new AuthCommand.AddRole(add.getName());
+            case AuthRoleDeleteRequest delete -> new AuthCommand.DeleteRole(delete.getRole());
+            case AuthRoleGrantPermissionRequest grant -> grantOf(grant);
+            case AuthRoleRevokePermissionRequest revoke ->
+                    new AuthCommand.RevokePermission(
+                            revoke.getRole(),
+                            RequestMapper.keyRange(revoke.getKey(), revoke.getRangeEnd()));
+            default ->
+                    throw new IllegalArgumentException(
+                            "no command stands for " + request.getClass());
+        };
     }
 
-    @Override
-    public void roleGrantPermission(
-            AuthRoleGrantPermissionRequest request,
-            StreamObserver<AuthRoleGrantPermissionResponse> out) {
+    /** A request with neither a password nor a hash sets a hash that no password matches. */
+    private String newPasswordHash(AuthUserChangePasswordRequest request) {
+        if (!request.getPassword().isEmpty()) {
+            return passwords.hash(request.getPassword());
+        }
+        return request.getHashedPassword().isEmpty()
+                ? passwords.unmatchableHash()
+                : request.getHashedPassword();
+    }
+
+    private static AuthCommand grantOf(AuthRoleGrantPermissionRequest request) {
         Permission wanted = request.getPerm();
         if (!request.hasPerm() || wanted.getPermType() == Permission.Type.UNRECOGNIZED) {
             throw EtcdError.PERMISSION_NOT_GIVEN.exception();
         }
         var type = io.jangada.kv.auth.Permission.Type.valueOf(wanted.getPermType().name());
-        change(
-                new AuthCommand.GrantPermission(
-                        request.getName(),
-                        new io.jangada.kv.auth.Permission(
-                                RequestMapper.keyRange(wanted.getKey(), wanted.getRangeEnd()),
-                                type)),
-                out,
-                AuthRoleGrantPermissionResponse.getDefaultInstance());
-    }
-
-    @Override
-    public void roleRevokePermission(
-            AuthRoleRevokePermissionRequest request,
-            StreamObserver<AuthRoleRevokePermissionResponse> out) {
-        change(
-                new AuthCommand.RevokePermission(
-                        request.getRole(),
-                        RequestMapper.keyRange(request.getKey(), request.getRangeEnd())),
-                out,
-                AuthRoleRevokePermissionResponse.getDefaultInstance());
+        KeyRange keys = RequestMapper.keyRange(wanted.getKey(), wanted.getRangeEnd());
+        return new AuthCommand.GrantPermission(
+                request.getName(), new io.jangada.kv.auth.Permission(keys, type));
     }
 }

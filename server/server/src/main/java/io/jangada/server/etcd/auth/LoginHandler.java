@@ -7,10 +7,12 @@ import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.AuthenticateResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
+import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.log.UserText;
+import io.jangada.frontend.memory.StateMemory.Use;
+import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.node.ReadOutcome;
-import io.jangada.node.Reason;
+import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.rpc.LocalFallback;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ReturningCalls;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import java.net.InetAddress;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 
 /** Handles Authenticate calls: checks the password and issues a token. */
@@ -51,7 +54,7 @@ final class LoginHandler {
         this.auth = auth;
         this.tokens = tokens;
         this.passwords = passwords;
-        this.fallback = new LocalFallback(executor.replica());
+        this.fallback = new LocalFallback(executor);
     }
 
     /** Called on the call's event loop. */
@@ -69,7 +72,7 @@ final class LoginHandler {
     }
 
     private final class LoginAttempt {
-        private final CallContext call = CallContext.current();
+        private final ServiceCall call = (ServiceCall) CallContext.current();
         private final InetAddress from = call.clientAddress();
         private final boolean hasAwaitedConnection = call.hasAwaitedConnection();
         private final String user;
@@ -101,9 +104,9 @@ final class LoginHandler {
             } else if (delayNanos > 0) {
                 Future<?> _ = call.schedule(this::onDelayElapsed, delayNanos, TimeUnit.NANOSECONDS);
             } else {
-                fallback.readForLogin(
+                fallback.readOrFallBack(
                         call,
-                        read -> passwords.submit(call, out, () -> authenticate(read)),
+                        () -> passwords.submit(call, () -> authenticate(/* hasRead= */ true)),
                         this::authenticateWithoutQuorum);
             }
         }
@@ -117,7 +120,7 @@ final class LoginHandler {
                     && !returningLogins.onArrival(call, user, hasAwaitedConnection)) {
                 out.onError(EtcdError.BEHIND.exception());
             } else {
-                passwords.submit(call, out, () -> authenticate(null));
+                passwords.submit(call, () -> authenticate(/* hasRead= */ false));
             }
         }
 
@@ -127,13 +130,8 @@ final class LoginHandler {
             proceedAfter(0);
         }
 
-        /**
-         * Checks the password. Runs on a password thread. {@code read} is null without a quorum.
-         */
-        private void authenticate(@Nullable ReadOutcome read) {
-            if (read instanceof ReadOutcome.Refused(Reason reason)) {
-                throw EtcdError.of(reason).exception();
-            }
+        /** Checks the password. Runs on a password thread. Without a quorum there was no read. */
+        private void authenticate(boolean hasRead) {
             long delayNanos =
                     delayNanos(); // again, because many attempts may have started together
             if (delayNanos != 0) {
@@ -144,14 +142,14 @@ final class LoginHandler {
             StatusRuntimeException refusal = checkPassword(state);
             if (refusal != null) {
                 // While a quorum may exist, its members know the current users better.
-                boolean certain = read != null || executor.replica().serving().isQuorumLost();
+                boolean certain = hasRead || executor.replica().serving().isQuorumLost();
                 throw certain ? refusal : EtcdError.BEHIND.exception();
             }
             if (call.transport().equals("console")) {
                 respond(
                         tokens.sessions()
                                 .open(executor.replica().self(), user, passwordHash(state, user)));
-            } else if (read == null
+            } else if (!hasRead
                     || (tokens.jwt() == null && executor.replica().node().isDiskFull())) {
                 // A simple token is a log entry, which a member with a full disk cannot propose.
                 issueLocalToken(state);
@@ -198,19 +196,7 @@ final class LoginHandler {
         private void issueToken(AuthStore.State state) {
             JwtTokens signed = tokens.jwt();
             if (signed == null) {
-                String checkedHash = passwordHash(state, user);
-                executor.proposeLogin(
-                        call,
-                        tokens.newLoginEntry(user),
-                        tokens.bytesNeededFor(user),
-                        out,
-                        token -> {
-                            if (!passwordHash(auth.get().state(), user).equals(checkedHash)) {
-                                throw EtcdError.WRONG_PASSWORD
-                                        .exception(); // the password has changed
-                            }
-                            respond(token);
-                        });
+                proposeLogin(passwordHash(state, user));
                 return;
             }
             String token = signed.issue(user, state.revision());
@@ -220,6 +206,23 @@ final class LoginHandler {
                         .asRuntimeException();
             }
             respond(token);
+        }
+
+        /** Every member learns a simple token from the log. */
+        private void proposeLogin(String checkedHash) {
+            Bytes login = tokens.newLoginEntry(user);
+            ObjLongConsumer<Result.Answer> onApplied =
+                    (_, index) -> {
+                        if (AuthTokens.hasPassword(auth.get().state(), user, checkedHash)) {
+                            respond(AuthTokens.token(login, index));
+                        } else {
+                            out.onError(
+                                    EtcdError.WRONG_PASSWORD
+                                            .exception()); // The password has changed.
+                        }
+                    };
+            executor.newProposal(out::onError, onApplied)
+                    .submit(login, Use.TOKENS, tokens.bytesNeededFor(user));
         }
 
         private void respond(String token) {

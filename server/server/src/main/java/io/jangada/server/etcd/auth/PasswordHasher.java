@@ -6,12 +6,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.StreamObserver;
-import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.call.ServiceCall;
 import io.jangada.server.etcd.state.EtcdError;
-import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.crypto.bcrypt.BCrypt;
@@ -105,29 +101,14 @@ public final class PasswordHasher {
     }
 
     /**
-     * Runs {@code work} on a password thread, unless the client has cancelled by then. Any
-     * exception ends the call, so that the client does not wait forever.
+     * Runs {@code work} on a password thread, unless the call ends first. It may throw the call's
+     * status.
      */
-    void submit(CallContext call, StreamObserver<?> out, Runnable work) {
-        Runnable task =
-                () -> {
-                    try {
-                        if (!((ResponseStream<?>) out).isCancelled()) {
-                            work.run();
-                        }
-                    } catch (StatusRuntimeException refused) {
-                        out.onError(refused);
-                    } catch (RuntimeException fault) {
-                        out.onError(
-                                Status.INTERNAL
-                                        .withDescription(ExceptionMessages.describe(fault))
-                                        .asRuntimeException());
-                    }
-                };
+    void submit(ServiceCall call, Runnable work) {
         try {
-            threads.execute(() -> call.runInContext(task));
-        } catch (RejectedExecutionException full) {
-            out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
+            threads.execute(() -> call.run(work));
+        } catch (RejectedExecutionException _) {
+            call.onError(EtcdError.TOO_MANY_REQUESTS.exception());
         }
     }
 }

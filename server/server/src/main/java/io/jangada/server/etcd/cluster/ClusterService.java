@@ -149,7 +149,7 @@ public final class ClusterService implements ClusterGrpc.AsyncService {
             out.onNext(listClientUrls());
             out.onCompleted();
         } else if (request.getLinearizable()) {
-            executor.awaitOwnLog(out, () -> executor.startRead(call, true, out, this::list));
+            executor.afterRead(out, () -> executor.startRead(call, true, out, this::list));
         } else {
             out.onNext(list());
             out.onCompleted();

@@ -20,6 +20,7 @@ import io.jangada.database.PutEntry;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.call.ServiceCall;
+import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
@@ -40,11 +41,13 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
  * etcd's KV service. Writes go through the Raft log. Reads bypass it, and are linearizable unless
  * the request asks for a serializable read.
  */
-public final class KvService implements KVGrpc.AsyncService {
+public final class KvService {
     private final RequestExecutor executor;
     private final CompactionProgress compactions;
     private final RangeStreamQuota streamQuota;
@@ -57,14 +60,24 @@ public final class KvService implements KVGrpc.AsyncService {
                         () -> executor.memory().attainableBytes(MemoryKind.RESPONSES) / 2);
     }
 
-    @Override
-    public void put(PutRequest request, StreamObserver<PutResponse> out) {
+    public List<ServiceMethod> methods() {
+        return List.of(
+                ServiceMethod.of(KVGrpc.getRangeMethod(), this::range)
+                        .withWireHandler(this::tryGet),
+                ServiceMethod.of(KVGrpc.getRangeStreamMethod(), this::rangeStream),
+                ServiceMethod.of(KVGrpc.getPutMethod(), this::put).withWireHandler(this::tryPut),
+                ServiceMethod.of(KVGrpc.getDeleteRangeMethod(), this::deleteRange),
+                ServiceMethod.of(KVGrpc.getTxnMethod(), this::txn),
+                ServiceMethod.of(KVGrpc.getCompactMethod(), this::compact));
+    }
+
+    private void put(PutRequest request, StreamObserver<PutResponse> out) {
         write(RequestMapper.put(request), out);
     }
 
     /** Proposes a put straight from its bytes, unless something may refuse it or has to log it. */
-    public boolean tryPut(ServiceCall call, ByteBuf request) {
-        ServingState state = executor.replica().serving();
+    private boolean tryPut(ServiceCall call, ByteBuf request) {
+        ServingState state = executor.replica().tracker().current();
         if (!state.takesWrites() || !(call.observer() instanceof GrpcMethodCounters counters)) {
             return false;
         }
@@ -95,7 +108,7 @@ public final class KvService implements KVGrpc.AsyncService {
     }
 
     /** Starts a linearizable read of one key, unless something has to log its request. */
-    public boolean tryGet(ServiceCall call, ByteBuf request) {
+    private boolean tryGet(ServiceCall call, ByteBuf request) {
         if (!(call.observer() instanceof GrpcMethodCounters counters)) {
             return false;
         }
@@ -108,13 +121,11 @@ public final class KvService implements KVGrpc.AsyncService {
         return get != null;
     }
 
-    @Override
-    public void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
+    private void deleteRange(DeleteRangeRequest request, StreamObserver<DeleteRangeResponse> out) {
         write(RequestMapper.delete(request), out);
     }
 
-    @Override
-    public void compact(CompactionRequest request, StreamObserver<CompactionResponse> out) {
+    private void compact(CompactionRequest request, StreamObserver<CompactionResponse> out) {
         CallContext call = CallContext.current();
         executor.proposeStep(
                 new Compact(request.getRevision()),
@@ -130,13 +141,11 @@ public final class KvService implements KVGrpc.AsyncService {
                 });
     }
 
-    @Override
-    public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
+    private void range(RangeRequest request, StreamObserver<RangeResponse> out) {
         read(request.getSerializable(), parseRange(request), out);
     }
 
-    @Override
-    public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> out) {
+    private void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> out) {
         Range range = parseRange(request);
         if (!range.sort().isByKey()) {
             throw unimplemented("RangeStream does not support custom sort orders");
@@ -166,8 +175,7 @@ public final class KvService implements KVGrpc.AsyncService {
         return Status.UNIMPLEMENTED.withDescription(description).asRuntimeException();
     }
 
-    @Override
-    public void txn(TxnRequest request, StreamObserver<TxnResponse> out) {
+    private void txn(TxnRequest request, StreamObserver<TxnResponse> out) {
         Txn txn = RequestMapper.txn(request);
         if (txn.isReadOnly()) {
             EtcdError.throwIfRefused(RequestValidator.check(txn, executor.txnOpsMax()));
@@ -178,7 +186,7 @@ public final class KvService implements KVGrpc.AsyncService {
     }
 
     private void write(Command command, StreamObserver<?> out) {
-        executor.propose(new KvWrite(executor, CallContext.current(), untyped(out)), command);
+        new KvWrite(executor, CallContext.current(), untyped(out)).propose(command);
     }
 
     private void read(boolean serializable, Operation operation, StreamObserver<?> out) {

@@ -9,8 +9,6 @@ import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
-import io.jangada.node.ReadOutcome;
-import io.jangada.node.Reason;
 import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.ConsoleSessions;
@@ -20,12 +18,13 @@ import io.jangada.tls.Names;
 
 import org.jspecify.annotations.Nullable;
 
-import java.security.cert.X509Certificate;
+import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -43,29 +42,25 @@ public record Authenticator(
         BooleanSupplier diskFull,
         LongSupplier appliedIndex) {
 
-    /** The key under which a TLS session keeps its client's name, which is costly to parse. */
-    private static final String COMMON_NAME = "io.jangada.commonName";
-
-    /** The rest of a check that needs current users. It throws the status of a refused call. */
-    interface AfterRead {
-        void check(ReadOutcome outcome);
-    }
-
     /**
-     * Sets the call's caller, or throws its status. Returns null, unless the call must first wait
-     * for a linearizable read.
+     * Sets the call's caller, or throws its status. Returns null, or the rest of the check if the
+     * call must first wait for a linearizable read. That gets the error of the read, if any.
      */
-    @Nullable AfterRead identify(CallContext call, MethodRules rules) {
+    @Nullable Consumer<@Nullable EtcdError> identify(CallContext call, MethodRules rules) {
         String token = RequestHeaders.token(call.headers());
         if (token == null) {
-            identifyByCertificate(call);
+            if (certificateAuth && !call.headers().contains(RequestHeaders.GATEWAY_MARKER)) {
+                Caller caller = certified(call.sslSession());
+                call.setCallerSource(() -> caller);
+            }
             return null;
         }
         if (auth.get().isEnabled() && LocalTokens.isLocal(token)) {
             return identifyByLocalToken(call, rules, token);
         }
-        call.setCallerSource(() -> tokens.caller(token));
-        if (tokens.caller(token) != null) {
+        CallerSource source = tokens.resolve(token);
+        call.setCallerSource(source);
+        if (source.caller() != null) {
             return null;
         }
         // A member that has not applied the login may not know either that authentication is on.
@@ -73,7 +68,7 @@ public record Authenticator(
         if (tokens.isIssuedAfter(token, appliedIndex.getAsLong())
                 && !(rules.is(Trait.ALWAYS_SERVED) && isOpen(rules))) {
             // A member that is cut off cannot tell whether the token is invalid.
-            return outcome -> refuseIf(isTokenRejected(rules, token), outcome);
+            return readError -> refuseIf(isTokenRejected(rules, token), readError);
         }
         return requireValid(rules, token);
     }
@@ -86,8 +81,7 @@ public record Authenticator(
     Caller identify(HttpExchange exchange) {
         String token = RequestHeaders.token(exchange.headers());
         if (token == null || !auth.get().isEnabled()) {
-            String name = certificateAuth ? commonName(exchange.sslSession()) : "";
-            return name.isEmpty() ? Caller.ANONYMOUS : Caller.unexpiring(name);
+            return certified(exchange.sslSession());
         }
         Caller caller =
                 LocalTokens.isLocal(token)
@@ -102,35 +96,46 @@ public record Authenticator(
     /** Returns whether authentication is on, and nothing in the call names a user. */
     boolean lacksLogin(CallContext call) {
         String token = RequestHeaders.token(call.headers());
-        boolean isKnown =
-                token == null
-                        ? certificateAuth && !commonName(call.sslSession()).isEmpty()
-                        : tokens.caller(token) != null;
-        return auth.get().isEnabled() && !isKnown;
+        Caller caller = token == null ? certified(call.sslSession()) : tokens.caller(token);
+        return auth.get().isEnabled() && (caller == null || caller.name().isEmpty());
     }
 
-    /** Ties a long-lived call, whose caller is set, to the login that it has begun with. */
+    /**
+     * Ties a long-lived call, whose caller is set, to the login that it has begun with. Unlike its
+     * token, that outlasts the token's TTL and the changes of other users.
+     */
     void bindToLogin(ServiceCall call) {
         // Read first: a change after the token's check must show as a difference from this state.
-        AuthStore.State users = auth.get().state();
+        AuthStore.State start = auth.get().state();
         String token = RequestHeaders.token(call.headers());
         String user = call.caller().name();
-        if (!user.isEmpty()) {
-            BooleanSupplier signedOut =
-                    token != null && ConsoleSessions.isSession(token)
-                            ? tokens.sessions().hasEnded(token)
-                            : () -> false;
-            call.revokeWhen(new CallLogin(auth, users, user, token != null, signedOut)::check);
+        if (user.isEmpty()) {
+            return;
         }
+        Predicate<AuthStore.State> lasts = loginOf(user, token != null, start);
+        BooleanSupplier signedOut =
+                token != null && ConsoleSessions.isSession(token)
+                        ? tokens.sessions().hasEnded(token)
+                        : () -> false;
+        call.revokeWhen(() -> {
+            AuthStore.State now = auth.get().state();
+            return signedOut.getAsBoolean() || (now.enabled() && !lasts.test(now))
+                    ? EtcdError.LOGIN_ENDED.status()
+                    : null;
+        });
     }
 
-    private void identifyByCertificate(CallContext call) {
-        if (certificateAuth && !call.headers().contains(RequestHeaders.GATEWAY_MARKER)) {
-            String name = commonName(call.sslSession());
-            if (!name.isEmpty()) {
-                call.setCallerSource(() -> Caller.unexpiring(name));
-            }
+    /** Returns a test of whether later users still allow a login that {@code start} has allowed. */
+    private static Predicate<AuthStore.State> loginOf(
+            String user, boolean byToken, AuthStore.State start) {
+        AuthStore.User account = start.users().get(user);
+        if (!byToken) {
+            // A certificate's name need not be a user, and a new password does not concern it.
+            return account == null ? _ -> true : now -> now.users().containsKey(user);
         }
+        // While authentication was disabled, the token was accepted without a check.
+        String hash = account != null && start.enabled() ? account.hash() : null;
+        return now -> hash != null && AuthTokens.hasPassword(now, user, hash);
     }
 
     /**
@@ -139,7 +144,7 @@ public record Authenticator(
      * disk rules out a better token. They then wait for a linearizable read, which shows whether
      * the password is current.
      */
-    private @Nullable AfterRead identifyByLocalToken(
+    private @Nullable Consumer<@Nullable EtcdError> identifyByLocalToken(
             CallContext call, MethodRules rules, String token) {
         CallerSource source = () -> tokens.local().caller(token, auth.get().state());
         boolean issuedHere = source.caller() != null;
@@ -151,10 +156,7 @@ public record Authenticator(
         }
         if (issuedHere && diskFull.getAsBoolean()) {
             call.setCallerSource(source);
-            return outcome ->
-                    refuseIf(
-                            outcome instanceof ReadOutcome.Refused || source.caller() == null,
-                            outcome);
+            return readError -> refuseIf(readError != null || source.caller() == null, readError);
         }
         call.setCallerSource(() -> null);
         if (call.clientKind() == ClientKind.GO && rules.takesStream()) {
@@ -164,21 +166,19 @@ public record Authenticator(
                     .asRuntimeException();
         }
         if (issuedHere && isTokenRejected(rules, token)) {
-            return outcome ->
-                    refuseIf(true, outcome); // Another login helps only once there is a quorum.
+            return readError ->
+                    refuseIf(true, readError); // Another login helps only once there is a quorum.
         }
         return requireValid(rules, token);
     }
 
-    private static void refuseIf(boolean refused, ReadOutcome outcome) {
+    private static void refuseIf(boolean refused, @Nullable EtcdError readError) {
         if (refused) {
-            throw outcome instanceof ReadOutcome.Refused(Reason reason)
-                    ? EtcdError.of(reason).exception()
-                    : EtcdError.INVALID_TOKEN.exception();
+            throw Objects.requireNonNullElse(readError, EtcdError.INVALID_TOKEN).exception();
         }
     }
 
-    private @Nullable AfterRead requireValid(MethodRules rules, String token) {
+    private @Nullable Consumer<@Nullable EtcdError> requireValid(MethodRules rules, String token) {
         if (isTokenRejected(rules, token)) {
             throw EtcdError.INVALID_TOKEN.exception();
         }
@@ -193,22 +193,8 @@ public record Authenticator(
         return auth.get().isEnabled() && tokens.caller(token) == null && !isOpen(rules);
     }
 
-    /**
-     * Returns the common name in the client's certificate, or an empty string if it presented none.
-     */
-    public static String commonName(@Nullable SSLSession session) {
-        if (session == null) {
-            return "";
-        }
-        if (session.getValue(COMMON_NAME) instanceof String known) {
-            return known;
-        }
-        try {
-            String name = Names.common((X509Certificate) session.getPeerCertificates()[0]);
-            session.putValue(COMMON_NAME, name);
-            return name;
-        } catch (SSLPeerUnverifiedException unknown) {
-            return "";
-        }
+    private Caller certified(@Nullable SSLSession session) {
+        String name = certificateAuth ? Names.ofPeer(session) : "";
+        return name.isEmpty() ? Caller.ANONYMOUS : Caller.unexpiring(name);
     }
 }

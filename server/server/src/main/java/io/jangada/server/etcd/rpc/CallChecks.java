@@ -7,10 +7,9 @@ import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
+import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
-import io.jangada.node.ReadOutcome;
-import io.jangada.node.Reason;
 import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.activity.CallActivity;
 import io.jangada.server.etcd.rpc.MethodRules.Trait;
@@ -37,41 +36,39 @@ public final class CallChecks {
     private static final long FIRST_RENEWAL_MILLIS = 250;
 
     private final Replica replica;
-    private final StandbyErrors standby;
+    private final RequestExecutor executor;
     private final LocalFallback fallback;
     private final HeldCalls heldCalls;
     private final OpenCallMonitor openCalls;
     private final Authenticator authenticator;
-    private final MethodPermissions permissions;
+    private final boolean strict;
     private final UserRateLimiter rateLimiter;
     private final boolean patroniDiscovery;
     private final ActivitySampler activity;
 
-    /** Whether a call without a token has no user, and needs none while authentication is off. */
-    private final boolean servesAnonymousCalls;
-
     /**
+     * @param strict whether only root may make any call but a health check until authentication is
+     *     enabled
      * @param patroniDiscovery whether Patroni's request for the member list needs no login
      * @param activity counts each call whose user is known, even if its rate or its role refuses it
      */
     public CallChecks(
             RequestExecutor executor,
             Authenticator authenticator,
-            MethodPermissions permissions,
+            boolean strict,
             UserRateLimiter rateLimiter,
             boolean patroniDiscovery,
             ActivitySampler activity) {
         this.replica = executor.replica();
-        this.standby = executor.standby;
-        this.fallback = new LocalFallback(replica);
+        this.executor = executor;
+        this.fallback = new LocalFallback(executor);
         this.heldCalls = new HeldCalls(replica, fallback);
         this.openCalls = new OpenCallMonitor(replica);
         this.authenticator = authenticator;
-        this.permissions = permissions;
+        this.strict = strict;
         this.rateLimiter = rateLimiter;
         this.patroniDiscovery = patroniDiscovery;
         this.activity = activity;
-        this.servesAnonymousCalls = !permissions.strict() && !authenticator.certificateAuth();
         authenticator.tokens().setRevocationListener(openCalls::abortRevoked);
     }
 
@@ -93,13 +90,14 @@ public final class CallChecks {
                 logs.accept(call);
             }
             call.startDeadline();
-            ServingState state = replica.serving();
+            ServingState state = replica.tracker().current();
             if (!rules.isOrdinary()
                     || !state.takesWrites()
                     || SessionHeaderParser.arePresent(call.headers())) {
                 checkHeaders(call, rules);
             } else if (state.isAuthEnabled()
-                    || !servesAnonymousCalls
+                    || strict
+                    || authenticator.certificateAuth()
                     || activity.isSampling()
                     || hasToken(call.headers())) {
                 authenticate(call, rules);
@@ -166,7 +164,7 @@ public final class CallChecks {
         if (rules.isAdministrative()) {
             // The read begins when the request is complete, since a client can delay that at will.
             call.awaitRequest(() -> authenticateAfterRead(call, rules));
-        } else if (rules.is(Trait.SHOWS_STATUS) && permissions.statusRequiresLogin()) {
+        } else if (rules.is(Trait.SHOWS_STATUS) && authenticator.statusRequiresLogin()) {
             heldCalls.holdDuringReplay(call, () -> authenticate(call, rules), 0);
         } else {
             authenticate(call, rules);
@@ -194,24 +192,11 @@ public final class CallChecks {
      * read or change, which refuses a token that was checked against older users and roles.
      */
     private void authenticateAfterRead(ServiceCall call, MethodRules rules) {
-        Consumer<ReadOutcome> onRead =
-                outcome ->
-                        resume(
-                                call,
-                                () -> {
-                                    if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
-                                        throw EtcdError.of(reason).exception();
-                                    }
-                                    authenticate(call, rules);
-                                });
+        Runnable next = () -> authenticate(call, rules);
         if (rules.is(Trait.BACKUP_OR_HASH)) {
-            fallback.readOrFallBack(
-                    rules,
-                    call,
-                    onRead,
-                    () -> resume(call, () -> authenticateLocally(call, rules)));
+            fallback.readOrFallBack(call, next, () -> authenticateLocally(call, rules));
         } else {
-            call.submitToNode(() -> replica.read(onRead));
+            executor.afterRead(call, error -> call.abort(error.status()), () -> call.run(next));
         }
     }
 
@@ -227,21 +212,16 @@ public final class CallChecks {
         authenticate(call, rules);
     }
 
-    /** Continues the checks on the call's event loop. Any thread may call this. */
-    private static void resume(ServiceCall call, Runnable step) {
-        call.execute(() -> call.run(step));
-    }
-
     private void authenticate(ServiceCall call, MethodRules rules) {
         if (rules.is(Trait.KEEP_ALIVE)
                 && call.clientKind() == ClientKind.PATRONI
                 && authenticator.lacksLogin(call)) {
-            standby.checkRenewalOfPatroni(call);
+            executor.standby.checkRenewalOfPatroni(call);
         }
-        Authenticator.AfterRead recheck = authenticator.identify(call, rules);
+        Consumer<@Nullable EtcdError> recheck = authenticator.identify(call, rules);
         if (recheck != null) {
             authorizeAfterRead(call, rules, recheck);
-        } else if (permissions.isLockedDown(rules)
+        } else if (isLockedDown(rules)
                 && !rules.is(Trait.ALWAYS_SERVED)
                 && !call.caller().name().equals(AuthStore.ROOT)) {
             // Another member may just have enabled authentication.
@@ -252,24 +232,25 @@ public final class CallChecks {
     }
 
     private void authorizeAfterRead(
-            ServiceCall call, MethodRules rules, Authenticator.AfterRead recheck) {
-        call.submitToNode(() ->
-                replica.read(outcome ->
-                        resume(
-                                call,
-                                () -> {
-                                    recheck.check(outcome);
-                                    authorize(call, rules);
-                                })));
+            ServiceCall call, MethodRules rules, Consumer<@Nullable EtcdError> recheck) {
+        Consumer<@Nullable EtcdError> step =
+                readError -> {
+                    recheck.accept(readError);
+                    authorize(call, rules);
+                };
+        executor.afterRead(
+                call,
+                error -> call.run(() -> step.accept(error)),
+                () -> call.run(() -> step.accept(null)));
     }
 
     private void authorize(ServiceCall call, MethodRules rules) {
         Caller caller = call.caller();
         CallActivity.count(activity, call);
-        permissions.check(caller, rules);
+        checkPermission(caller, rules);
         ServingState state = replica.serving();
         if (state.isReadOnly()) {
-            standby.check(state, rules, call);
+            executor.standby.check(state, rules, call);
         }
         if (rules.isMonitored()) {
             authenticator.bindToLogin(call);
@@ -281,6 +262,29 @@ public final class CallChecks {
         }
     }
 
+    /** Throws the call's status unless the caller may use the method. Services check the keys. */
+    private void checkPermission(Caller caller, MethodRules rules) {
+        if (authenticator.statusRequiresLogin() && rules.is(Trait.SHOWS_STATUS)) {
+            EtcdError.throwIfRefused(executor.checkAuthenticated(caller));
+        }
+        Refusal denied = null;
+        if (isLockedDown(rules) && !caller.name().equals(AuthStore.ROOT)) {
+            denied = Refusal.PERMISSION_DENIED;
+        } else if (rules.isRootOnly()) {
+            denied = replica.auth().checkRoot(caller);
+        }
+        if (denied != null) {
+            // Only calls that are always served get here before the member has loaded its users.
+            boolean knowsUsers = replica.hasCaughtUp() || !rules.is(Trait.ALWAYS_SERVED);
+            throw (knowsUsers ? EtcdError.of(denied) : EtcdError.BEHIND).exception();
+        }
+    }
+
+    /** Returns whether the call is only for root because authentication is not enabled yet. */
+    private boolean isLockedDown(MethodRules rules) {
+        return strict && !replica.auth().isEnabled() && !rules.is(Trait.HEALTH);
+    }
+
     /**
      * Returns the sender of a plain HTTP request, if it may get the status.
      *
@@ -288,7 +292,7 @@ public final class CallChecks {
      */
     public Caller admitToStatus(HttpExchange exchange) {
         Caller caller = authenticator.identify(exchange);
-        permissions.check(caller, MethodRules.of(MaintenanceGrpc.getStatusMethod()));
+        checkPermission(caller, MethodRules.of(MaintenanceGrpc.getStatusMethod()));
         return caller;
     }
 

@@ -122,7 +122,7 @@ final class HeldCalls {
         if (ServingTable.isBackupOfCorruptStore(state, rules)) {
             return Action.REJECT;
         }
-        Readiness local = fallback.prepare(rules, call);
+        Readiness local = fallback.prepare(call);
         if (rules.is(Trait.BACKUP_OR_HASH)
                 && local.cause() == Cause.UNVERIFIED
                 && !state.isAboutToServe()) {
@@ -162,7 +162,7 @@ final class HeldCalls {
         if (!held.rules.is(Trait.BACKUP_OR_HASH) || state.trust() == StoreTrust.DISPUTED) {
             return ServingTable.refusal(state);
         }
-        Readiness local = fallback.prepare(held.rules, held.call);
+        Readiness local = fallback.prepare(held.call);
         return EtcdError.BEHIND.because(
                 local.cause() == Cause.UNVERIFIED ? withAdvice(local) : state.readiness().reason());
     }

@@ -4,16 +4,15 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.timing.Phase;
-import io.jangada.node.internal.timing.PhaseListener;
 import io.jangada.server.etcd.state.EtcdError;
 
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
 
 /**
  * A step of a call that waits until the store has every write that was acknowledged before. One of
  * its two callbacks then runs on the call's event loop, where no call is current.
  */
-public abstract class LinearizableRead implements ReadIndexBatcher.Read {
+public abstract class LinearizableRead extends LoopBatcher.Read {
     protected final RequestExecutor executor;
     protected final CallContext call;
     private long startNanos;
@@ -31,17 +30,13 @@ public abstract class LinearizableRead implements ReadIndexBatcher.Read {
     protected final void awaitReadIndex() {
         startNanos = System.nanoTime();
         call.enter(Phase.QUEUE);
-        executor.reads.read(call.eventLoop(), this);
+        listener = call.timer();
+        executor.batcherOf(call).read(this);
     }
 
     @Override
-    public final @Nullable PhaseListener listener() {
-        return call.timer();
-    }
-
-    @Override
-    public final void complete(ReadOutcome outcome) {
-        executor.replica().countRead(outcome, startNanos);
+    public final void run() {
+        executor.replica().countRead(Objects.requireNonNull(outcome), startNanos);
         call.enter(Phase.APPLY);
         if (outcome instanceof ReadOutcome.Refused(Reason reason)) {
             onRefused(EtcdError.of(reason));

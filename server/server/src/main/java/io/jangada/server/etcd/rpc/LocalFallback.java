@@ -1,9 +1,7 @@
 package io.jangada.server.etcd.rpc;
 
-import io.jangada.api.etcdserverpb.AuthGrpc;
-import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
-import io.jangada.node.ReadOutcome;
+import io.jangada.frontend.call.ServiceCall;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.server.etcd.rpc.MethodRules.Trait;
@@ -20,22 +18,23 @@ import java.util.function.Consumer;
  * linearizable read. The recovery from a lost quorum begins with these calls. Thread-safe.
  */
 public final class LocalFallback {
-    private static final MethodRules LOGIN = MethodRules.of(AuthGrpc.getAuthenticateMethod());
     private static final long POLL_MILLIS = 50;
 
     private static final Readiness AWAITS_QUORUM =
             Readiness.notReady(Cause.NO_LEADER, "this member may yet reach a quorum");
 
+    private final RequestExecutor executor;
     private final Replica replica;
 
-    public LocalFallback(Replica replica) {
-        this.replica = replica;
+    public LocalFallback(RequestExecutor executor) {
+        this.executor = executor;
+        this.replica = executor.replica();
     }
 
     /**
      * Returns whether the call can be served locally, and loads the store if only that is missing.
      */
-    Readiness prepare(MethodRules rules, CallContext call) {
+    Readiness prepare(ServiceCall call) {
         ServingState state = replica.serving();
         // A member that keeps lost entries never reaches a quorum again, and its store has to be
         // saved.
@@ -43,43 +42,42 @@ public final class LocalFallback {
         // etcdctl logs in even for a status, and gives the login only two seconds.
         boolean isStartingAlone =
                 !state.hasCaughtUp() && !state.hasLeader() && call.clientKind() == ClientKind.GO;
+        String method = call.method().name();
         boolean due =
-                rules.is(Trait.LOGIN)
+                Trait.LOGIN.includes(method)
                         ? isCutOff || isStartingAlone
-                        : isCutOff && rules.is(Trait.BACKUP_OR_HASH);
+                        : isCutOff && Trait.BACKUP_OR_HASH.includes(method);
         return due ? replica.node().loadLocalState() : AWAITS_QUORUM;
     }
 
-    /** See {@link #readOrFallBack}. */
-    public void readForLogin(CallContext call, Consumer<ReadOutcome> onRead, Runnable onLocal) {
-        readOrFallBack(LOGIN, call, onRead, onLocal);
-    }
-
     /**
-     * Makes a linearizable read, unless the quorum is lost before it ends. Exactly one of the
-     * callbacks runs, on any thread.
+     * Makes a linearizable read, unless the quorum is lost before it ends. One of the callbacks
+     * then runs on the call's event loop, and may throw the call's status. A failed read ends the
+     * call.
      */
-    void readOrFallBack(
-            MethodRules rules, CallContext call, Consumer<ReadOutcome> onRead, Runnable onLocal) {
-        if (prepare(rules, call).isReady()) {
-            onLocal.run();
+    public void readOrFallBack(ServiceCall call, Runnable onRead, Runnable onLocal) {
+        if (prepare(call).isReady()) {
+            call.run(onLocal);
             return;
         }
         AtomicBoolean decided = new AtomicBoolean();
         Runnable poll =
                 () -> {
-                    if (prepare(rules, call).isReady() && !decided.getAndSet(true)) {
-                        onLocal.run();
+                    if (prepare(call).isReady() && !decided.getAndSet(true)) {
+                        call.run(onLocal);
                     }
                 };
         Future<?> polls = call.repeat(poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
-        Consumer<ReadOutcome> decide =
-                outcome -> {
+        Consumer<Runnable> decide =
+                step -> {
                     polls.cancel(false);
                     if (!decided.getAndSet(true)) {
-                        onRead.accept(outcome);
+                        call.run(step);
                     }
                 };
-        call.submitToNode(() -> replica.read(decide));
+        executor.afterRead(
+                call,
+                error -> decide.accept(() -> call.abort(error.status())),
+                () -> decide.accept(onRead));
     }
 }

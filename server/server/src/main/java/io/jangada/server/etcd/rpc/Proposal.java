@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.rpc;
 
+import io.jangada.database.Commands;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.frontend.admission.ProposalQueue;
 import io.jangada.frontend.call.CallContext;
@@ -7,9 +8,18 @@ import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.StateMemory;
 import io.jangada.frontend.memory.StateMemory.Growth;
 import io.jangada.frontend.memory.StateMemory.Use;
+import io.jangada.kv.Command;
+import io.jangada.kv.LeaseGrant;
+import io.jangada.kv.LeaseRevoke;
+import io.jangada.kv.Operation;
+import io.jangada.kv.Put;
 import io.jangada.kv.Refusal;
+import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Result;
+import io.jangada.kv.Txn;
+import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.Store;
 import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.internal.queue.PendingProposal;
@@ -22,6 +32,7 @@ import io.jangada.raft.Status;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.ServingState;
 import io.jangada.server.etcd.state.StateCosts;
 
 import org.jspecify.annotations.Nullable;
@@ -33,22 +44,19 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * One log entry of a call, from its proposal to its outcome. It reaches the node, and comes back to
- * the call's event loop, in a batch with the other writes of that loop. A subclass responds. Used
- * by one thread at a time.
+ * One write of a call, from its checks to its outcome. It reaches the node, and comes back to the
+ * call's event loop, in a batch with the other writes of that loop. A subclass responds. Used by
+ * one thread at a time.
  */
 public abstract class Proposal extends ProposalQueue.Write
         implements ProposalCompletion<Result>, Runnable {
-    /** A full batch leaves at once, so that the node works while a long pass goes on. */
-    private static final int BATCH_MAX = 64;
-
-    /** The writes of one event loop, on their way to the node and back. */
-    record Queues(LoopQueue<Proposal> unsubmitted, LoopQueue<Proposal> completed) {}
 
     protected final RequestExecutor executor;
     protected final CallContext call;
     private final Replica replica;
-    private final Queues queues;
+    private final LoopBatcher<Proposal> batcher;
+    private final @Nullable SessionRequest session;
+    private Caller caller = Caller.ANONYMOUS;
 
     // The state at the start, which explains a failure.
     private final long startNanos = System.nanoTime();
@@ -59,7 +67,6 @@ public abstract class Proposal extends ProposalQueue.Write
 
     private Bytes command = Bytes.EMPTY;
     private int entryBytes;
-    private @Nullable SessionRequest session;
 
     /** Why this attempt has asked its session to record {@link Refusal#NO_SPACE}. */
     private io.grpc.@Nullable Status shortage;
@@ -75,8 +82,9 @@ public abstract class Proposal extends ProposalQueue.Write
         this.executor = executor;
         this.call = call;
         this.replica = executor.replica();
-        this.queues = executor.writeQueuesOf(call.eventLoop());
-        this.before = replica.publishedStatus();
+        this.batcher = executor.batcherOf(call);
+        this.session = call.attachment() instanceof SessionRequest request ? request : null;
+        this.before = replica.node().publishedStatus();
     }
 
     /** Sees the result first and may replace it. The apply thread calls this, so it is short. */
@@ -91,7 +99,7 @@ public abstract class Proposal extends ProposalQueue.Write
     protected abstract void onError(Throwable error);
 
     /** Ends the call without effect. A follower with a full disk redirects etcd's clients. */
-    final void fail(EtcdError error) {
+    private void fail(EtcdError error) {
         boolean tryElsewhere =
                 error == EtcdError.NO_SPACE
                         && call.clientKind().isBalancedByGrpc()
@@ -99,8 +107,159 @@ public abstract class Proposal extends ProposalQueue.Write
         onError((tryElsewhere ? EtcdError.BEHIND : error).exception());
     }
 
-    final void fail(io.grpc.Status status) {
+    private void fail(io.grpc.Status status) {
         onError(status.asRuntimeException());
+    }
+
+    /** Validates and authorizes {@code write}, and proposes it. */
+    public final void propose(Command write) {
+        ServingState serving = replica.serving();
+        Refusal invalid = RequestValidator.check(write, executor.txnOpsMax());
+        caller = call.caller();
+        if (serving.isReadOnly()) {
+            // The ID of a lease may be drawn anew in each attempt.
+            onError(
+                    executor.standby.refuse(
+                            call, write instanceof LeaseGrant ? LeaseGrant.class : write));
+        } else if (invalid != null) {
+            fail(EtcdError.of(invalid));
+        } else if (serving.isFull() && replica.isDiskFull() && growsStore(write)) {
+            reject(Refusal.NO_SPACE);
+        } else if (executor.lostRevisions().areNamedBy(write)) {
+            afterRead(() -> authorize(executor.lostRevisions().guard(write), false));
+        } else {
+            authorize(write, false);
+        }
+    }
+
+    /** Proposes a change of users or roles, whose call has just made a linearizable read. */
+    public final void propose(AuthCommand change) {
+        if (replica.isStandby()) {
+            onError(executor.standby.refuse(call, change.getClass())); // A password has a new salt.
+        } else if (requireRoot()) {
+            submit(replica.encode(caller, change), Use.USERS, StateCosts.ofChange(change));
+        }
+    }
+
+    /** Ends the write and returns false, unless its caller may change users and roles. */
+    public final boolean requireRoot() {
+        caller = call.caller();
+        Refusal denied = executor.guard().checkRoot(caller);
+        if (denied != null) {
+            reject(denied);
+        }
+        return denied == null;
+    }
+
+    /**
+     * Keeps a client from filling every member's log with commands that are rejected on apply.
+     *
+     * @param hasRead whether a linearizable read has just preceded the check
+     */
+    private void authorize(Command write, boolean hasRead) {
+        ServingState serving = replica.serving();
+        if (serving.isFull() && growsStore(write)) {
+            decide(write, Refusal.NO_SPACE, hasRead);
+        } else if (!serving.isAuthEnabled()) {
+            submit(write);
+        } else if (caller.name().isEmpty()) {
+            decide(write, Refusal.USER_EMPTY, hasRead); // Also for a transaction without keys.
+        } else if (!usesLease(write)) {
+            decide(write, executor.guard().check(caller, write, replica.store()), hasRead);
+        } else {
+            // Using a lease needs permission for all its keys, which may have to be read from disk.
+            StoreReaders.<@Nullable Refusal>readThen(
+                    call,
+                    executor.readers().executor(),
+                    () -> executor.guard().check(caller, write, replica.store()),
+                    denied -> decide(write, denied, hasRead),
+                    this::fail);
+        }
+    }
+
+    private static boolean growsStore(Command write) {
+        return write instanceof LeaseGrant
+                || (write instanceof Operation operation && Commands.containsPut(operation));
+    }
+
+    private static boolean usesLease(Object request) {
+        return switch (request) {
+            case Put put -> put.lease() != 0;
+            case Txn txn ->
+                    txn.success().stream().anyMatch(Proposal::usesLease)
+                            || txn.failure().stream().anyMatch(Proposal::usesLease);
+            default -> request instanceof LeaseRevoke;
+        };
+    }
+
+    /** This member may not have applied a recent grant, compaction or disarm, so it looks again. */
+    private void decide(Command write, @Nullable Refusal denied, boolean hasRead) {
+        if (denied == null) {
+            submit(write);
+        } else if (hasRead) {
+            reject(denied);
+        } else {
+            afterRead(() -> authorize(write, true));
+        }
+    }
+
+    /** The linearizable read holds the request even if its client cancels the call. */
+    private void afterRead(Runnable onReady) {
+        Runnable release = call.memory().pinRequest();
+        executor.afterRead(
+                call,
+                error -> {
+                    release.run();
+                    fail(error);
+                },
+                () -> {
+                    release.run();
+                    onReady.run();
+                });
+    }
+
+    /**
+     * Ends a write that failed a check before the log. In a session, an earlier attempt may have
+     * passed that check, so the session table decides. An anonymous client never reaches the log.
+     */
+    private void reject(Refusal refusal) {
+        Bytes entry = session == null ? null : RejectedRequest.encode(refusal);
+        if (entry != null && executor.checkAuthenticated(caller) == null) {
+            submit(entry, Use.SESSIONS, 0);
+        } else {
+            fail(EtcdError.of(refusal));
+        }
+    }
+
+    /**
+     * Ends a write that this member has no memory for, unless it is the retry of an applied one.
+     */
+    private void reject(io.grpc.Status error) {
+        if (session == null) {
+            fail(error);
+        } else {
+            shortage = error;
+            submit(RejectedRequest.NO_SPACE, Use.SESSIONS, 0);
+        }
+    }
+
+    private void submit(Command write) {
+        Store store = replica.store();
+        io.grpc.Status tooLong =
+                KeyLengthLimit.check(executor.budget, write, store.engine().keyBytesMax());
+        if (tooLong != null) {
+            reject(tooLong);
+            return;
+        }
+        Bytes entry = Commands.encode(caller, write, replica.serving().quotaBytes());
+        // The grant of a lease whose ID is in use adds nothing, and gets its usual error.
+        if (write instanceof LeaseGrant grant && store.lease(grant.id()) == null) {
+            submit(entry, Use.LEASES, StateCosts.LEASE_BYTES);
+        } else if (write instanceof Operation operation && session != null) {
+            submit(entry, Use.RESPONSES, StateCosts.ofResponse(operation));
+        } else {
+            submit(entry, Use.SESSIONS, 0);
+        }
     }
 
     /**
@@ -109,49 +268,33 @@ public abstract class Proposal extends ProposalQueue.Write
      * @param stateBytes the most that it adds to the state on the heap, apart from its session's
      *     record of it
      */
-    final void submit(Caller caller, Bytes entry, Use use, long stateBytes) {
-        SessionRequest request = SessionRequest.attachedTo(call);
-        if (request == null) {
-            submitWithoutSession(entry, use, stateBytes);
-            return;
-        }
+    public final void submit(Bytes entry, Use use, long stateBytes) {
         StateMemory state = executor.stateMemory();
         growth = state.tryGrow(use, stateBytes);
-        if (growth != null) {
-            submitInSession(request, caller, entry);
-        } else if (use == Use.RESPONSES && state.mayFitSoon(use, stateBytes)) {
+        if (growth == null && use == Use.RESPONSES && state.mayFitSoon(use, stateBytes)) {
             // Most responses take far less than is reserved for them.
             onError(SessionErrors.busy(state.describeShortage(use)));
-        } else {
-            refuse(caller, shortageOf(use));
-        }
-    }
-
-    /** Has the call's session record {@code refusal}, unless an earlier attempt was applied. */
-    final void submitRefusal(Caller caller, Refusal refusal) {
-        submit(caller, RejectedRequest.encode(refusal), Use.SESSIONS, 0);
-    }
-
-    private void submitInSession(SessionRequest request, Caller caller, Bytes entry) {
-        StateMemory state = executor.stateMemory();
-        sessionRecord = state.tryGrow(Use.SESSIONS, StateCosts.ofRequest(request.id()));
-        if (sessionRecord == null) {
-            Objects.requireNonNull(growth).close();
-            onError(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
-            return;
-        }
-        session = request;
-        enqueue(
-                SessionCommand.Request.of(request.id(), entry, request.identity(caller)).encode(),
-                entry.size());
-    }
-
-    final void submitWithoutSession(Bytes entry, Use use, long stateBytes) {
-        growth = executor.stateMemory().tryGrow(use, stateBytes);
-        if (growth != null) {
+        } else if (growth == null) {
+            reject(
+                    io.grpc.Status.RESOURCE_EXHAUSTED.withDescription(
+                            "etcdserver: " + state.describeShortage(use)));
+        } else if (session == null) {
             enqueue(entry, entry.size());
         } else {
-            fail(shortageOf(use));
+            submitInSession(session, entry, state);
+        }
+    }
+
+    private void submitInSession(SessionRequest request, Bytes entry, StateMemory state) {
+        sessionRecord = state.tryGrow(Use.SESSIONS, StateCosts.ofRequest(request.id()));
+        if (sessionRecord == null) {
+            releaseMemory();
+            onError(SessionErrors.busy(state.describeShortage(Use.SESSIONS)));
+        } else {
+            enqueue(
+                    SessionCommand.Request.of(request.id(), entry, request.identity(caller))
+                            .encode(),
+                    entry.size());
         }
     }
 
@@ -161,7 +304,7 @@ public abstract class Proposal extends ProposalQueue.Write
      * @param bytes its size without a session's header
      */
     public final void enqueue(Bytes encoded, int bytes) {
-        if (bytes > replica.commandBytesMax()) {
+        if (bytes > replica.settings().commandBytesMax()) {
             end(Reason.TOO_LARGE);
             return;
         }
@@ -172,7 +315,7 @@ public abstract class Proposal extends ProposalQueue.Write
             unpin = call.memory().pinRequest();
         }
         call.enter(Phase.QUEUE);
-        queues.unsubmitted().submit(this, BATCH_MAX);
+        batcher.write(this);
     }
 
     /** Makes one attempt for each of {@code proposals}, which belong to one member. */
@@ -194,26 +337,9 @@ public abstract class Proposal extends ProposalQueue.Write
         }
     }
 
-    /**
-     * Ends a write that this member has no memory for, unless it is the retry of an applied one.
-     */
-    final void refuse(Caller caller, io.grpc.Status error) {
-        if (SessionRequest.attachedTo(call) == null) {
-            fail(error);
-        } else {
-            shortage = error;
-            submitRefusal(caller, Refusal.NO_SPACE);
-        }
-    }
-
     @Override
     protected final void refuse() {
         end(Reason.BUSY);
-    }
-
-    private io.grpc.Status shortageOf(Use use) {
-        return io.grpc.Status.RESOURCE_EXHAUSTED.withDescription(
-                "etcdserver: " + executor.stateMemory().describeShortage(use));
     }
 
     @Override
@@ -247,7 +373,7 @@ public abstract class Proposal extends ProposalQueue.Write
     @Override
     public final void flush() {
         try {
-            queues.completed().flush();
+            batcher.flush();
         } catch (RejectedExecutionException _) {
             // The event loop has ended, and its calls with it.
         } catch (RuntimeException | OutOfMemoryError fault) {
@@ -280,7 +406,7 @@ public abstract class Proposal extends ProposalQueue.Write
             }
         }
         call.enter(Phase.QUEUE);
-        var _ = queues.completed().add(this);
+        batcher.respond(this);
     }
 
     private void releaseMemory() {

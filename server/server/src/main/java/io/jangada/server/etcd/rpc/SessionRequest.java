@@ -62,7 +62,8 @@ public final class SessionRequest {
                     .status("send " + rules.name() + " without the session headers")
                     .asRuntimeException();
         }
-        if (rules.isUnary()) {
+        // A second token does no harm, so a login ignores its session.
+        if (rules.isUnary() && !rules.is(Trait.LOGIN)) {
             call.observe(
                     new CallObserver() {
                         @Override

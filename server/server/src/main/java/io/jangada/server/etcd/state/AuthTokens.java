@@ -172,10 +172,9 @@ public final class AuthTokens {
     private void limitRootTokens() {
         StateMemory state = memory;
         if (state != null
-                && !state.hasRoom(Use.TOKENS, StateCosts.ofToken(AuthStore.ROOT))
-                && tokens.leastRecentlyUsed(AuthStore.ROOT, ROOT_TOKENS_KEPT)
-                        instanceof Login oldest) {
-            drop(oldest);
+                && tokens.count(AuthStore.ROOT) > ROOT_TOKENS_KEPT
+                && !state.hasRoom(Use.TOKENS, StateCosts.ofToken(AuthStore.ROOT))) {
+            drop(tokens.leastRecentlyUsed(AuthStore.ROOT));
         }
     }
 
@@ -193,7 +192,8 @@ public final class AuthTokens {
 
     /** Returns for how long at most the user's remaining tokens have been unused. */
     private long dropExpired(String user, long now) {
-        while (tokens.first(user) instanceof Login first) {
+        while (tokens.hasAny(user)) {
+            Login first = tokens.first(user);
             if (now - first.queuedNanos <= ttlNanos) {
                 return now - first.queuedNanos;
             } else if (now - first.lastUsedNanos <= ttlNanos) {
@@ -216,7 +216,8 @@ public final class AuthTokens {
         if (account == null || !auth.get().isEnabled()) {
             return false;
         }
-        if (tokens.find(Long.toString(index)) instanceof Login replaced) {
+        Login replaced = tokens.find(Long.toString(index));
+        if (replaced != null) {
             drop(replaced);
         }
         long now = clock.getAsLong();
@@ -284,8 +285,8 @@ public final class AuthTokens {
             lastCheckedState = state;
             // All tokens of a user have the same hash, because this follows every change.
             for (String user : tokens.users()) {
-                while (tokens.first(user) instanceof Login first && !first.isValidIn(state)) {
-                    drop(first);
+                while (tokens.hasAny(user) && !tokens.first(user).isValidIn(state)) {
+                    drop(tokens.first(user));
                 }
             }
             sessions.endInvalidated(state);
@@ -337,9 +338,8 @@ public final class AuthTokens {
     }
 
     private @Nullable Login find(String token) {
-        return tokens.find(indexSuffix(token)) instanceof Login stored && stored.matches(token)
-                ? stored
-                : null;
+        Login stored = tokens.find(indexSuffix(token));
+        return stored != null && stored.matches(token) ? stored : null;
     }
 
     /** A token that was dropped stays invalid, even if its user gets the same password again. */

@@ -3,6 +3,8 @@ package io.jangada.server.etcd.state;
 import io.jangada.kv.Refusal;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The log entry that takes the place of a session's request which failed the quota or permission
  * check before the log. If an earlier attempt was applied, the node answers with that attempt's
@@ -12,21 +14,18 @@ public final class RejectedRequest {
     /** The first of the entry's two bytes; see {@link PublishAttributes} for other tags. */
     private static final byte TAG = (byte) 0xA5;
 
-    private static final Bytes NO_SPACE = Bytes.owned(new byte[] {TAG, 1});
+    public static final Bytes NO_SPACE = Bytes.owned(new byte[] {TAG, 1});
     private static final Bytes PERMISSION_DENIED = Bytes.owned(new byte[] {TAG, 2});
 
     private RejectedRequest() {}
 
-    /** Returns whether there is an entry for {@code refusal}. */
-    public static boolean canEncode(Refusal refusal) {
-        return refusal == Refusal.NO_SPACE || refusal == Refusal.PERMISSION_DENIED;
-    }
-
-    public static Bytes encode(Refusal refusal) {
-        if (!canEncode(refusal)) {
-            throw new IllegalArgumentException("no log entry stands for " + refusal);
-        }
-        return refusal == Refusal.NO_SPACE ? NO_SPACE : PERMISSION_DENIED;
+    /** Returns null if no entry stands for {@code refusal}. */
+    public static @Nullable Bytes encode(Refusal refusal) {
+        return switch (refusal) {
+            case NO_SPACE -> NO_SPACE;
+            case PERMISSION_DENIED -> PERMISSION_DENIED;
+            default -> null;
+        };
     }
 
     static boolean matches(Bytes command) {

@@ -9,8 +9,6 @@ import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.TimerHost;
 import io.jangada.kv.Command;
 import io.jangada.kv.History;
-import io.jangada.kv.LeaseGrant;
-import io.jangada.kv.Operation;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
@@ -54,7 +52,6 @@ public final class Replica implements TimerHost {
     private final HistoryAlarms historyAlarms;
     private final ServerId self;
     private final long clusterId;
-    private final int commandBytesMax;
 
     /**
      * This member's settings in addition to those of its {@link Node}.
@@ -96,7 +93,6 @@ public final class Replica implements TimerHost {
         this.counters = counters;
         this.self = node.status().self();
         this.clusterId = clusterId;
-        this.commandBytesMax = settings.commandBytesMax();
         this.historyAlarms = new HistoryAlarms(node.bootGuard(), this::isForked, settings.clock());
         this.tracker =
                 new ServingTracker(
@@ -124,16 +120,15 @@ public final class Replica implements TimerHost {
 
     /** Proposes a command that is already encoded. */
     public void proposeEncoded(Bytes bytes, Consumer<Outcome<Result>> callback) {
-        if (bytes.size() > commandBytesMax) {
+        if (bytes.size() > settings.commandBytesMax()) {
             callback.accept(new Outcome.Refused<>(Reason.TOO_LARGE));
         } else {
             CompletableFuture<?> _ = node.propose(bytes).thenAccept(callback);
         }
     }
 
-    /** Returns the size of the largest command that may be proposed. */
-    public int commandBytesMax() {
-        return commandBytesMax;
+    public ReplicaSettings settings() {
+        return settings;
     }
 
     /**
@@ -213,11 +208,6 @@ public final class Replica implements TimerHost {
     public StoreTrust trust() {
         StoreTrust checked = checker.trust();
         return checked == StoreTrust.TRUSTED && awaitsFork() ? StoreTrust.UNCHECKED : checked;
-    }
-
-    /** What the data directory asks for; null if nothing. */
-    public @Nullable ForkRequest forkRequest() {
-        return settings.fork();
     }
 
     @Override
@@ -346,14 +336,5 @@ public final class Replica implements TimerHost {
 
     public long quotaBytes() {
         return settings.quotaBytes().getAsLong();
-    }
-
-    /**
-     * Returns whether a command can grow the store: it grants a lease or contains a put at any
-     * depth.
-     */
-    public static boolean growsStore(Command command) {
-        return command instanceof LeaseGrant
-                || (command instanceof Operation operation && Commands.containsPut(operation));
     }
 }

@@ -63,7 +63,7 @@ public final class ServingTracker {
      * follows the acknowledgement of a fence or of enabled authentication finds that here.
      */
     @SuppressWarnings("ReferenceEquality") // A change replaces the immutable configuration.
-    ServingState current() {
+    public ServingState current() {
         Kept known = kept;
         return known != null
                         && known.machineVersion == machine.servingVersion()

@@ -5,6 +5,7 @@ import org.jspecify.annotations.Nullable;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -50,24 +51,29 @@ final class SimpleTokens {
     }
 
     /** Returns the front of the user's queue, which may have been used since it was queued. */
-    @Nullable Login first(String user) {
-        return byUser.get(user) instanceof TreeSet<Login> queue ? queue.first() : null;
+    Login first(String user) {
+        return queueOf(user).first();
+    }
+
+    int count(String user) {
+        return hasAny(user) ? queueOf(user).size() : 0;
+    }
+
+    private SortedSet<Login> queueOf(String user) {
+        return Objects.requireNonNull(byUser.get(user));
     }
 
     /** Moves a token to the place of its last use. */
     void requeue(Login token) {
-        TreeSet<Login> queue = Objects.requireNonNull(byUser.get(token.user));
+        SortedSet<Login> queue = queueOf(token.user);
         queue.remove(token);
         token.queuedNanos = token.lastUsedNanos;
         queue.add(token);
     }
 
-    /** Returns the user's least recently used token, if the user has more than {@code kept}. */
-    @Nullable Login leastRecentlyUsed(String user, int kept) {
-        TreeSet<Login> queue = byUser.get(user);
-        if (queue == null || queue.size() <= kept) {
-            return null;
-        }
+    /** The user must have a token. */
+    Login leastRecentlyUsed(String user) {
+        SortedSet<Login> queue = queueOf(user);
         // Bounded, because clients go on using their tokens.
         for (int left = queue.size();
                 left > 0 && queue.first().queuedNanos != queue.first().lastUsedNanos;

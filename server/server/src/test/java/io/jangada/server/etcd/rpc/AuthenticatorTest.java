@@ -9,12 +9,12 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.node.ReadOutcome;
-import io.jangada.node.Reason;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.state.AuthTokens;
+import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.support.FakeCallContext;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
@@ -29,7 +29,7 @@ final class AuthenticatorTest {
     private long applied;
     private final Authenticator authenticator =
             new Authenticator(() -> auth, tokens, false, false, () -> diskFull, () -> applied);
-    private ReadOutcome read = new ReadOutcome.Ready(7);
+    private @Nullable EtcdError readError;
 
     AuthenticatorTest() {
         for (AuthCommand command :
@@ -52,11 +52,10 @@ final class AuthenticatorTest {
                 .add(RequestHeaders.TOKEN, "an earlier token")
                 .add(RequestHeaders.TOKEN, token);
         try {
-            Authenticator.AfterRead recheck =
-                    authenticator.identify(call, MethodRules.of(KVGrpc.getRangeMethod()));
+            var recheck = authenticator.identify(call, MethodRules.of(KVGrpc.getRangeMethod()));
             if (recheck != null) {
                 duringRead.run();
-                recheck.check(read);
+                recheck.accept(readError);
             }
             return call.caller().name();
         } catch (StatusRuntimeException refused) {
@@ -94,7 +93,7 @@ final class AuthenticatorTest {
 
     @Test
     void memberThatCannotCatchUpDoesNotCallANewTokenInvalid() {
-        read = new ReadOutcome.Refused(Reason.TIMED_OUT);
+        readError = EtcdError.TIMED_OUT;
         assertThat(callWithToken(AuthTokens.token(tokens.newLoginEntry("root"), 7), () -> {}))
                 .isEqualTo("UNAVAILABLE");
     }
@@ -105,10 +104,10 @@ final class AuthenticatorTest {
         assertThat(callWithToken(token, () -> {})).as("with room").isEqualTo("UNAUTHENTICATED");
 
         diskFull = true;
-        read = new ReadOutcome.Refused(Reason.TIMED_OUT);
+        readError = EtcdError.TIMED_OUT;
         assertThat(callWithToken(token, () -> {})).as("without a quorum").isEqualTo("UNAVAILABLE");
 
-        read = new ReadOutcome.Ready(7);
+        readError = null;
         assertThat(callWithToken(token, () -> {})).isEqualTo("root");
         assertThat(
                         callWithToken(

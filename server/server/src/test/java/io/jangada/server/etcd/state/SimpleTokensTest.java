@@ -18,13 +18,12 @@ final class SimpleTokensTest {
         Login first = add("ann", 1);
         Login second = add("ann", 2);
         first.lastUsedNanos = 5;
-        assertThat(tokens.leastRecentlyUsed("ann", 1)).isSameAs(second);
-        assertThat(tokens.leastRecentlyUsed("ann", 2)).isNull();
+        assertThat(tokens.leastRecentlyUsed("ann")).isSameAs(second);
 
         second.lastUsedNanos = 7;
-        assertThat(tokens.leastRecentlyUsed("ann", 0)).isSameAs(first);
+        assertThat(tokens.leastRecentlyUsed("ann")).isSameAs(first);
         tokens.remove(first);
-        assertThat(tokens.leastRecentlyUsed("ann", 0)).isSameAs(second);
+        assertThat(tokens.leastRecentlyUsed("ann")).isSameAs(second);
         tokens.remove(second);
         assertThat(tokens.users()).isEmpty();
     }
@@ -36,6 +35,6 @@ final class SimpleTokensTest {
             add("bob", 10L + i).lastUsedNanos = 0; // Only a walk would see this time.
         }
 
-        assertThat(tokens.leastRecentlyUsed("bob", 0)).isSameAs(front);
+        assertThat(tokens.leastRecentlyUsed("bob")).isSameAs(front);
     }
 }

@@ -1,46 +1,60 @@
 package io.jangada.server.etcd.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
-import io.jangada.node.internal.timing.PhaseListener;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
-final class ReadIndexBatcherTest {
+final class LoopBatcherTest {
     private static final int PENDING_MAX = 3;
     private static final ReadOutcome FIRST = new ReadOutcome.Ready(7);
     private static final ReadOutcome SECOND = new ReadOutcome.Ready(8);
 
     private final Queue<Runnable> eventLoop = new ArrayDeque<>();
-    private final Executor executor = eventLoop::add;
+    private boolean rejecting;
     private final List<Consumer<ReadOutcome>> requests = new ArrayList<>();
-    private final ReadIndexBatcher batcher = new ReadIndexBatcher(requests::add, PENDING_MAX);
+    private final List<Integer> batchSizes = new ArrayList<>();
+    private final List<String> responses = new ArrayList<>();
+    private final Semaphore permits = new Semaphore(PENDING_MAX);
+    private final LoopBatcher<String> batcher = batcherOn(this::execute);
 
-    private record Read(Consumer<ReadOutcome> callback) implements ReadIndexBatcher.Read {
-        @Override
-        public @Nullable PhaseListener listener() {
-            return null;
-        }
+    private LoopBatcher<String> batcherOn(Executor loop) {
+        return new LoopBatcher<>(
+                loop, batch -> batchSizes.add(batch.size()), requests::add, permits);
+    }
 
-        @Override
-        public void complete(ReadOutcome outcome) {
-            callback.accept(outcome);
+    private void execute(Runnable task) {
+        if (rejecting) {
+            throw new RejectedExecutionException();
         }
+        eventLoop.add(task);
+    }
+
+    private static LoopBatcher.Read readThen(Consumer<ReadOutcome> callback) {
+        return new LoopBatcher.Read() {
+            @Override
+            public void run() {
+                callback.accept(Objects.requireNonNull(outcome));
+            }
+        };
     }
 
     private List<ReadOutcome> read() {
         List<ReadOutcome> outcomes = new ArrayList<>();
-        batcher.read(executor, new Read(outcomes::add));
+        batcher.read(readThen(outcomes::add));
         return outcomes;
     }
 
@@ -48,6 +62,45 @@ final class ReadIndexBatcherTest {
         while (!eventLoop.isEmpty()) {
             eventLoop.remove().run();
         }
+    }
+
+    @Test
+    void submitsAFullBatchAtOnceAndTheRestAfterThePass() {
+        for (int i = 0; i < LoopBatcher.WRITES_MAX + 2; i++) {
+            batcher.write("write");
+        }
+        assertThat(batchSizes).containsExactly(LoopBatcher.WRITES_MAX);
+
+        runEventLoop();
+        assertThat(batchSizes).containsExactly(LoopBatcher.WRITES_MAX, 2);
+    }
+
+    @Test
+    void respondsToABatchInOneTaskEvenIfAWriteThrows() {
+        batcher.respond(() -> responses.add("a"));
+        batcher.respond(() -> {
+            throw new IllegalStateException("a fault in one call");
+        });
+        batcher.respond(() -> responses.add("b"));
+        assertThat(eventLoop).isEmpty();
+
+        batcher.flush();
+        batcher.flush();
+        assertThat(eventLoop).hasSize(1);
+        runEventLoop();
+        assertThat(responses).containsExactly("a", "b");
+    }
+
+    @Test
+    void triesAgainAfterTheEventLoopHasRejectedATask() {
+        batcher.respond(() -> responses.add("a"));
+        rejecting = true;
+        assertThatThrownBy(batcher::flush).isInstanceOf(RejectedExecutionException.class);
+
+        rejecting = false;
+        batcher.flush();
+        runEventLoop();
+        assertThat(responses).containsExactly("a");
     }
 
     @Test
@@ -86,7 +139,7 @@ final class ReadIndexBatcherTest {
         List<ReadOutcome> onBusyLoop = read();
         List<ReadOutcome> onOtherLoop = new ArrayList<>();
 
-        batcher.read(Runnable::run, new Read(onOtherLoop::add));
+        batcherOn(Runnable::run).read(readThen(onOtherLoop::add));
 
         assertThat(requests).hasSize(1);
         requests.getFirst().accept(FIRST);
@@ -116,8 +169,7 @@ final class ReadIndexBatcherTest {
     @Test
     void callbackThatThrowsDoesNotAffectTheRestOfItsBatch() {
         batcher.read(
-                executor,
-                new Read(_ -> {
+                readThen(_ -> {
                     throw new IllegalStateException("a fault in one call");
                 }));
         List<ReadOutcome> other = read();
