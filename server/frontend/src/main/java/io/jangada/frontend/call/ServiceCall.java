@@ -1,5 +1,7 @@
 package io.jangada.frontend.call;
 
+import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -18,7 +20,7 @@ import java.net.InetAddress;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
+import io.netty.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
@@ -35,9 +37,6 @@ import javax.net.ssl.SSLSession;
  */
 public abstract class ServiceCall extends CallContext
         implements ResponseStream<Object>, ExchangeListener {
-    /** Never changed. */
-    protected static final Metadata NO_TRAILERS = new Metadata();
-
     private static final Status NO_REQUEST =
             Status.INTERNAL.withDescription("Half-closed without a request");
 
@@ -60,8 +59,21 @@ public abstract class ServiceCall extends CallContext
     /** Known before the exchange drops its headers. A race only repeats the guess. */
     private @Nullable ClientKind clientKind;
 
-    /** Null if the method takes a single request. */
-    private @Nullable RequestStream stream;
+    // A short call has neither.
+    private @Nullable RequestReader<?> reader;
+    private @Nullable ResponseQueue responses;
+
+    /** How many requests the transport may deliver. */
+    int demand;
+
+    /** The service of a stream of requests, from its start to its last event. */
+    private @Nullable StreamObserver<Object> requests;
+
+    /** What that service has asked for while the client was not reading responses. */
+    private int deferredDemand;
+
+    private boolean autoRequest = true;
+    private @Nullable IntConsumer pacer;
 
     private volatile State state = State.OPEN;
 
@@ -74,7 +86,6 @@ public abstract class ServiceCall extends CallContext
     /** What a check does when that request is complete. */
     private @Nullable Runnable onFirstRequest;
 
-    private boolean firstRequested;
     private boolean inputEnded;
     private boolean admitted;
     private boolean started;
@@ -165,24 +176,78 @@ public abstract class ServiceCall extends CallContext
 
     // The transport's side.
 
-    /**
-     * Allows the transport to deliver further requests, but none before this has returned. Event
-     * loop only.
-     */
-    public abstract void readRequests(int messages);
+    /** Encodes a response that is not streamed, or throws the call's status. Any thread. */
+    protected abstract ByteBuf encode(Object response);
 
-    /** Sends one response of a stream. Called on any thread. */
-    protected abstract void sendMessage(Object message);
+    /** Writes and releases a response. The result succeeds when the socket has taken it. */
+    protected abstract Future<?> write(ByteBuf response);
+
+    /** Writes a response in pieces. Any result but OK means that it is incomplete. */
+    protected abstract CompletableFuture<Status> writePieces(StreamedMessage response);
+
+    /** Ends the response. */
+    protected abstract void writeStatus(Status status);
+
+    /** Sends a response after the earlier ones. Called on any thread. */
+    protected void send(Object message) {
+        Object encoded;
+        try {
+            encoded = message instanceof StreamedMessage ? message : encode(message);
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            Status status = statusOf(fault);
+            abort(status);
+            responses().close(status); // The service may have closed the call as a success.
+            return;
+        }
+        responses().add(encoded);
+    }
 
     /** Sends the single response, if any, and the status. Called once, on any thread. */
-    protected abstract void finish(@Nullable Object message, Status status, Metadata trailers);
+    protected void finish(@Nullable Object message, Status status) {
+        if (message != null) {
+            send(message);
+        }
+        responses().close(status);
+    }
 
-    /** Frees what the transport holds for the call's requests. */
-    protected void release() {}
+    private synchronized ResponseQueue responses() {
+        if (responses == null) {
+            responses = new ResponseQueue(this);
+        }
+        return responses;
+    }
+
+    /** Returns {@code opened}, which the call tells of its demand and of its end. */
+    protected final RequestReader<?> setReader(RequestReader<?> opened) {
+        reader = opened;
+        return opened;
+    }
+
+    /** Returns whether the checks let the transport deliver a single request now. */
+    protected final boolean awaitsOnlyRequest() {
+        return demand > 0 && method.hasSingleRequest();
+    }
+
+    /** Allows the transport to deliver further requests, but none before this has returned. */
+    public final void readRequests(int messages) {
+        demand += messages;
+        if (reader != null) {
+            reader.onDemand();
+        }
+    }
+
+    /** Frees what the call holds for its requests, and stops counting it as in flight. */
+    protected final void release() {
+        exchange.stopCounting();
+        RequestReader<?> open = reader;
+        reader = null;
+        if (open != null) {
+            open.close();
+        }
+    }
 
     /** Passes the call to its checks. */
     protected final void begin() {
-        stream = method.hasSingleRequest() ? null : new RequestStream(this);
         exchange.setCall(this);
         if (!method.hasSingleResponse()) {
             exchange.allowPauses();
@@ -204,7 +269,7 @@ public abstract class ServiceCall extends CallContext
             inject(request);
         } else {
             firstRequest = request;
-            if (stream != null) {
+            if (!method.hasSingleRequest()) {
                 resumeChecks();
             }
         }
@@ -235,19 +300,24 @@ public abstract class ServiceCall extends CallContext
         inputEnded = true;
         if (!admitted) {
             resumeChecks();
-        } else if (stream == null) {
+        } else if (!started) {
             startService();
-        } else {
-            RequestStream requests = stream;
-            run(() -> requests.end(/* cancelled= */ false));
+        } else if (!isClosed()) {
+            endRequests(StreamObserver::onCompleted);
+        }
+    }
+
+    private void endRequests(Consumer<StreamObserver<Object>> lastEvent) {
+        StreamObserver<Object> service = requests;
+        requests = null;
+        if (service != null) {
+            runGuarded(() -> lastEvent.accept(service));
         }
     }
 
     /** Receives the news that the client has taken the responses so far. */
-    protected final void onReady() {
-        if (stream != null && !isClosed()) {
-            stream.resume();
-        }
+    final void onReady() {
+        request(0);
         if (onReady != null) {
             run(onReady);
         }
@@ -307,7 +377,7 @@ public abstract class ServiceCall extends CallContext
     private void scheduleDeadline() {
         long nanos = deadlineNanos - System.nanoTime();
         deadlineTimer =
-                eventLoop()
+                exchange.eventLoop()
                         .schedule(() -> abort(GrpcTimeout.EXCEEDED), nanos, TimeUnit.NANOSECONDS);
     }
 
@@ -319,29 +389,22 @@ public abstract class ServiceCall extends CallContext
     /** {@linkplain #run Runs} {@code check} when the client has sent its first request, or none. */
     public final void awaitRequest(Runnable check) {
         onFirstRequest = check;
-        if (inputEnded || (stream != null && firstRequest != null)) {
+        if (inputEnded || firstRequest != null) {
             resumeChecks();
-        } else {
-            requestFirst();
+        } else if (demand == 0) {
+            readRequests(1);
         }
     }
 
     /** Like {@link #awaitRequest(Runnable)}, but waits at most {@code timeoutMillis}. */
     public final void awaitRequest(Runnable check, long timeoutMillis) {
-        Future<?> _ = schedule(this::resumeChecks, timeoutMillis, TimeUnit.MILLISECONDS);
+        var _ = schedule(this::resumeChecks, timeoutMillis, TimeUnit.MILLISECONDS);
         awaitRequest(check);
     }
 
     /** Returns the request that {@link #awaitRequest} has waited for. */
     public final @Nullable Object firstRequest() {
         return firstRequest;
-    }
-
-    private void requestFirst() {
-        if (!firstRequested) {
-            firstRequested = true;
-            readRequests(1);
-        }
     }
 
     private void resumeChecks() {
@@ -352,9 +415,9 @@ public abstract class ServiceCall extends CallContext
         }
     }
 
-    /** Passes a stream's demand to {@code pacer}, which calls {@link #readRequests} in its time. */
-    public final void paceRequests(IntConsumer pacer) {
-        Objects.requireNonNull(stream).setSource(pacer);
+    /** Passes a stream's demand to a pacer, which calls {@link #readRequests} in its time. */
+    public final void paceRequests(IntConsumer newPacer) {
+        pacer = newPacer;
     }
 
     /**
@@ -379,17 +442,17 @@ public abstract class ServiceCall extends CallContext
     /** Ends the checks. The service starts at once, or when its single request is complete. */
     public final void serve() {
         admitted = true;
-        if (stream != null || inputEnded) {
+        if (inputEnded || !method.hasSingleRequest()) {
             startService();
-        } else {
-            requestFirst();
+        } else if (demand == 0) {
+            readRequests(1);
         }
     }
 
     private void startService() {
         Object request = firstRequest;
         firstRequest = null;
-        if (isClosed() || (stream == null && request == null)) {
+        if (isClosed() || (method.hasSingleRequest() && request == null)) {
             abort(NO_REQUEST);
             return;
         }
@@ -397,10 +460,7 @@ public abstract class ServiceCall extends CallContext
         enter(Phase.APPLY);
         CallContext outer = makeCurrent();
         try {
-            StreamObserver<Object> requests = method.handler.start(request, this);
-            if (stream != null) {
-                stream.open(Objects.requireNonNull(requests));
-            }
+            requests = method.handler.start(request, this);
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
         } finally {
@@ -409,17 +469,24 @@ public abstract class ServiceCall extends CallContext
         if (!method.hasSingleResponse()) {
             onReady();
         }
-        if (stream != null && request != null) {
-            inject(request);
-        }
-        if (stream != null && inputEnded) {
-            onHalfClose();
+        if (requests != null) {
+            request(autoRequest ? 1 : 0);
+            if (request != null) {
+                inject(request);
+            }
+            if (inputEnded) {
+                onHalfClose();
+            }
         }
     }
 
     /** Hands the service of a stream a request as if the client had sent it. */
     public final void inject(Object request) {
-        run(() -> Objects.requireNonNull(stream).onRequest(request));
+        StreamObserver<Object> service = requests;
+        if (service != null) {
+            run(() -> service.onNext(request));
+            request(autoRequest ? 1 : 0);
+        }
     }
 
     /** Runs a step of the checks or of the service, unless the call is closed. It may throw. */
@@ -438,10 +505,13 @@ public abstract class ServiceCall extends CallContext
     }
 
     private void fail(Throwable fault) {
-        abort(
-                fault instanceof StatusRuntimeException refusal
-                        ? refusal.getStatus()
-                        : logFailure(fault));
+        abort(statusOf(fault));
+    }
+
+    private static Status statusOf(Throwable fault) {
+        return fault instanceof StatusRuntimeException refusal
+                ? refusal.getStatus()
+                : logFailure(fault);
     }
 
     /**
@@ -450,7 +520,7 @@ public abstract class ServiceCall extends CallContext
      */
     public final void abort(Status status) {
         if (tryClose(State.CANCELLED, status)) {
-            finish(null, status, NO_TRAILERS);
+            finish(null, status);
             if (started) {
                 eventLoop().execute(this::notifyCancellation); // The service may be on the stack.
             }
@@ -463,10 +533,8 @@ public abstract class ServiceCall extends CallContext
         if (handler != null) {
             runGuarded(handler);
         }
-        RequestStream requests = stream;
-        if (requests != null) {
-            runGuarded(() -> requests.end(/* cancelled= */ true));
-        }
+        Status cancelled = Status.CANCELLED.withDescription("client cancelled");
+        endRequests(service -> service.onError(cancelled.asRuntimeException()));
     }
 
     // The service's side.
@@ -486,23 +554,33 @@ public abstract class ServiceCall extends CallContext
         if (method.hasSingleResponse()) {
             response = message;
         } else {
-            sendMessage(message);
+            send(message);
         }
     }
 
     @Override
     public final void onCompleted() {
-        close(Status.OK, NO_TRAILERS);
+        close(Status.OK);
     }
 
     @Override
     public final void onError(Throwable error) {
-        close(
-                Status.fromThrowable(error),
-                Objects.requireNonNullElse(Status.trailersFromThrowable(error), NO_TRAILERS));
+        Metadata trailers = Status.trailersFromThrowable(error);
+        if (trailers != null) {
+            exchange.runInOrder(() -> addTrailers(trailers));
+        }
+        close(Status.fromThrowable(error));
     }
 
-    private void close(Status status, Metadata trailers) {
+    /** Each key has one text. JSON has them among the headers of its error. */
+    private void addTrailers(Metadata trailers) {
+        for (String name : trailers.keys()) {
+            String value = trailers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
+            exchange.addResponseHeader(name, Objects.requireNonNull(value));
+        }
+    }
+
+    private void close(Status status) {
         Object message = response;
         response = null; // It may be large, and the client may read its copy slowly.
         boolean first = tryClose(State.CLOSED, status);
@@ -511,7 +589,7 @@ public abstract class ServiceCall extends CallContext
             message = null;
         }
         if (first) {
-            finish(message, status, trailers);
+            finish(message, status);
         }
     }
 
@@ -527,6 +605,11 @@ public abstract class ServiceCall extends CallContext
     /** Returns whether the call's status is decided. Thread-safe. */
     public final boolean isClosed() {
         return state != State.OPEN;
+    }
+
+    @Override
+    public final boolean isReady() {
+        return !isClosed() && responses().isReady();
     }
 
     @Override
@@ -546,16 +629,25 @@ public abstract class ServiceCall extends CallContext
 
     @Override
     public final void disableAutoRequest() {
-        Objects.requireNonNull(stream).disableAutoRequest();
+        autoRequest = false;
     }
 
+    /** Reading stops while the client is not reading, so that responses cannot pile up. */
     @Override
     public final void request(int messages) {
-        Objects.requireNonNull(stream).request(messages);
+        deferredDemand += messages;
+        while (deferredDemand > 0 && isReady()) {
+            deferredDemand--;
+            requestEvenIfNotReady();
+        }
     }
 
     @Override
     public final void requestEvenIfNotReady() {
-        Objects.requireNonNull(stream).requestEvenIfNotReady();
+        if (pacer == null) {
+            readRequests(1);
+        } else {
+            pacer.accept(1);
+        }
     }
 }

@@ -115,14 +115,15 @@ public final class MessageEncoder {
         }
     }
 
-    /** Returns the whole message as JSON, in UTF-8. It loads each element twice. */
-    public static byte[] toJson(MessagePart message) {
+    /** Returns the whole message as JSON between two ASCII texts. It loads each element twice. */
+    public static byte[] toJson(String before, MessagePart message, String after) {
         FieldWriter counter = new JsonFieldWriter();
         message.writeTo(counter);
         counter.endFields();
-        byte[] bytes = new byte[Math.toIntExact("{}".length() + counter.out.excessBytes())];
-        boolean _ = json("", new MessageLayout().add(message), "").fill(ByteBuffer.wrap(bytes));
-        return bytes;
+        long length = before.length() + "{}".length() + after.length() + counter.out.excessBytes();
+        ByteBuffer text = ByteBuffer.allocate(Math.toIntExact(length));
+        boolean _ = json(before, new MessageLayout().add(message), after).fill(text);
+        return text.array();
     }
 
     private static IllegalStateException wrongSize(boolean shorter, long announcedBytes) {

@@ -1,67 +1,81 @@
 package io.jangada.frontend.gateway;
 
-import com.google.protobuf.Message;
+import static io.jangada.frontend.gateway.JsonRequestReader.WEBSOCKET;
+import io.jangada.frontend.http.RequestBody;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.frontend.admission.ResponseErrors;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
-import io.jangada.frontend.encoding.JsonFieldWriter;
-import io.jangada.frontend.encoding.MessageEncoder;
-import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.http.WebSocket;
 import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.streaming.PieceWriter;
 import io.jangada.frontend.streaming.StreamedMessage;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * A gRPC call whose messages are JSON. A unary response is the whole body. Each response of a
- * stream is one line. A response is a protobuf message, a {@link MessagePart}, a {@link
- * MessageBatch} or a {@link StreamedMessage}.
+ * A call whose messages are JSON. Over HTTP, a unary response is the whole body, each response of a
+ * stream is one line and one chunk, and the first decides the status. Over a WebSocket, each request
+ * and each response is one message.
  */
 final class JsonCall extends ServiceCall {
     private static final Status OUT_OF_MEMORY =
             Status.RESOURCE_EXHAUSTED.withDescription(
                     "the member has too little memory for a response of this size");
 
-    private final Http2Headers headers;
-    private final JsonResponseWriter out;
-    private final JsonRequestReader reader;
+    private final Http2Headers metadata;
+    private final @Nullable WebSocket socket;
+
+    // What surrounds each response.
+    private final String before;
+    private final String after;
+
+    private boolean responding;
 
     /**
-     * The number of responses that the client has not read. Updated by the responding thread and
-     * the event loop.
-     */
-    private final AtomicInteger unreadResponses = new AtomicInteger();
-
-    /**
-     * @param headers those of the exchange's headers that count as the call's metadata
+     * @param metadata those of the exchange's headers that the call's checks and service may see
      */
     JsonCall(
             HttpExchange exchange,
+            @Nullable WebSocket socket,
             ServiceMethod method,
-            Http2Headers headers,
-            JsonResponseWriter out,
-            JsonRequestReader reader) {
+            Http2Headers metadata) {
         super(exchange, method);
-        this.headers = headers;
-        this.out = out;
-        this.reader = reader;
+        this.socket = socket;
+        this.metadata = metadata;
+        this.before = method.hasSingleResponse() ? "" : "{\"result\":";
+        this.after = method.hasSingleResponse() ? "" : socket == null ? "}\n" : "}";
     }
 
-    void start() {
+    void start(int messageBytesMax) {
         begin();
+        if (isClosed()) {
+            return;
+        }
+        RequestBody body = exchange.body();
+        if (socket == null) {
+            long length = exchange.headers().getLong(HttpHeaderNames.CONTENT_LENGTH, 0);
+            body.read(setReader(new JsonRequestReader(this, body, length, messageBytesMax)));
+        } else {
+            socket.read(setReader(new JsonRequestReader(this, body, WEBSOCKET, messageBytesMax)));
+        }
     }
 
     @Override
     public Http2Headers headers() {
-        return headers;
+        return metadata;
     }
 
     @Override
@@ -70,90 +84,87 @@ final class JsonCall extends ServiceCall {
     }
 
     @Override
-    public void readRequests(int messages) {
-        reader.addDemand(messages);
+    protected void send(Object response) {
+        if (response instanceof MessageBatch batch) {
+            batch.forEachMessage(super::send);
+        } else {
+            super.send(response);
+        }
     }
 
     @Override
-    protected void sendMessage(Object message) {
-        if (message instanceof MessageBatch batch) {
-            batch.forEachMessage(this::sendLine);
-        } else {
-            sendLine(message);
-        }
-    }
-
-    private void sendLine(Object message) {
-        String before = "{\"result\":";
-        String after = "}" + out.separator();
-        if (message instanceof StreamedMessage streamed) {
-            unreadResponses.incrementAndGet();
-            out.writeLine(before, streamed, after, this::markRead);
-            return;
-        }
-        JsonText text = print(before, message, after);
-        if (text == null) {
-            abort(OUT_OF_MEMORY);
-            return;
-        }
-        unreadResponses.incrementAndGet();
-        out.writeLine(text, this::markRead);
-    }
-
-    private void markRead() {
-        if (unreadResponses.decrementAndGet() == 0) {
-            onReady();
-        }
-    }
-
-    /**
-     * Prints a message as JSON. Returns null if memory runs out, so that the client gets an error
-     * instead of waiting forever.
-     */
-    private static @Nullable JsonText print(String before, Object message, String after) {
+    protected ByteBuf encode(Object response) {
+        ByteBuf text;
         try {
-            JsonText text = new JsonText().append(before);
-            if (message instanceof MessagePart part) {
-                text.appendUtf8(MessageEncoder.toJson(part));
-            } else {
-                JsonFieldWriter.PRINTER.appendTo((Message) message, text);
-            }
-            return text.append(after);
+            text = JsonText.print(before, response, after);
         } catch (OutOfMemoryError _) {
-            return null;
-        } catch (IOException impossible) {
-            throw new IllegalStateException("cannot print the response as JSON", impossible);
+            throw OUT_OF_MEMORY.asRuntimeException();
         }
+        if (method().hasSingleResponse() && !memory().tryKeepResponse(text.readableBytes())) {
+            throw ResponseErrors.NO_MEMORY.asRuntimeException();
+        }
+        return text;
     }
 
     @Override
-    protected void finish(@Nullable Object response, Status status, Metadata trailers) {
-        exchange.runInOrder(reader::close);
-        if (!status.isOk()) {
-            out.closeWithError(status, trailers, !method().hasSingleResponse());
-
-        } else if (response instanceof StreamedMessage streamed) {
-            out.closeWithBody(streamed);
-        } else if (response == null) {
-            out.close();
-        } else {
-            closeWithBody(response);
-        }
+    protected Future<?> write(ByteBuf response) {
+        writeHeaders(HttpResponseStatus.OK, response);
+        return writeText(response, true, true);
     }
 
-    private void closeWithBody(Object response) {
-        JsonText body = print("", response, "");
-        if (body == null) {
-            out.closeWithError(OUT_OF_MEMORY, NO_TRAILERS, false);
-        } else if (!memory().tryKeepResponse(body.bytes())) {
-            out.closeWithError(ResponseErrors.NO_MEMORY, NO_TRAILERS, false);
-        } else {
-            out.closeWithBody(body);
-        }
+    /** After a part of a message, only a broken response tells the client that it has failed. */
+    @Override
+    protected CompletableFuture<Status> writePieces(StreamedMessage response) {
+        PieceWriter.Sink sink =
+                (piece, first, last) -> {
+                    writeHeaders(HttpResponseStatus.OK, null);
+                    return PieceWriter.toStage(writeText(piece, first, last));
+                };
+        return PieceWriter.writeJson(
+                        before, response, after, exchange.allocator(), eventLoop(), sink)
+                .whenComplete((status, _) -> {
+                    if (!status.isOk() && (responding || !method().hasSingleResponse())) {
+                        exchange.reset();
+                    }
+                });
     }
 
     @Override
-    public boolean isReady() {
-        return unreadResponses.get() == 0 && !isClosed();
+    protected void writeStatus(Status status) {
+        if (status.isOk()) {
+            writeHeaders(HttpResponseStatus.OK, null);
+        } else {
+            String json =
+                    method().hasSingleResponse()
+                            ? JsonErrors.body(status)
+                            : "{\"error\":" + JsonErrors.ofStream(status) + after;
+            ByteBuf error = Unpooled.copiedBuffer(json, UTF_8);
+            writeHeaders(JsonErrors.httpStatus(status), error);
+            Future<?> _ = writeText(error, true, true);
+        }
+        if (socket == null) {
+            Future<?> _ = exchange.writeData(Unpooled.EMPTY_BUFFER, true);
+        } else {
+            socket.close();
+        }
+    }
+
+    /** A WebSocket is open before its first request, so it has no status. */
+    private void writeHeaders(HttpResponseStatus status, @Nullable ByteBuf firstMessage) {
+        if (!responding && socket == null) {
+            Http2Headers headers = new DefaultHttp2Headers().status(status.codeAsText());
+            headers.add(HttpHeaderNames.CONTENT_TYPE, HttpExchange.JSON);
+            if (firstMessage != null && method().hasSingleResponse()) {
+                headers.addInt(HttpHeaderNames.CONTENT_LENGTH, firstMessage.readableBytes());
+            }
+            exchange.writeHeaders(headers, false);
+        }
+        responding = true;
+    }
+
+    private Future<?> writeText(ByteBuf text, boolean first, boolean last) {
+        return socket == null
+                ? exchange.writeData(text, false)
+                : socket.writeText(text, first, last);
     }
 }

@@ -23,16 +23,14 @@ final class JsonErrors {
         return body.toString();
     }
 
-    /** Returns the error as one line of a response stream. */
-    static String line(Status status) {
+    /** Returns the error as the last response of a stream has it. */
+    static String ofStream(Status status) {
         HttpResponseStatus http = httpStatus(status);
         JsonObject error = common(status);
         error.addProperty("grpc_code", status.getCode().value());
         error.addProperty("http_code", http.code());
         error.addProperty("http_status", http.reasonPhrase());
-        JsonObject line = new JsonObject();
-        line.add("error", error);
-        return line.toString();
+        return error.toString();
     }
 
     private static JsonObject common(Status status) {

@@ -1,5 +1,12 @@
 package io.jangada.frontend.gateway;
 
+import java.nio.charset.StandardCharsets;
+import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
+import io.netty.handler.codec.http.cookie.Cookie;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.buffer.Unpooled;
+import io.jangada.frontend.http.WebSocket;
+import io.jangada.frontend.admission.RequestErrors;
 import io.grpc.Status;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceMethod;
@@ -19,14 +26,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Serves the gRPC services as JSON at the paths of etcd's gateway. The content type is ignored,
- * because {@code curl -d} declares a form.
+ * Serves the gRPC services as JSON at the paths of etcd's gateway, over HTTP and WebSocket. The content type is ignored, because {@code curl -d} declares a form.
  */
 public final class JsonGateway implements RouteHandler {
     private final Map<String, ServiceMethod> methods = new HashMap<>();
 
     /** etcd's gateway forwards every header with this prefix. The services read only a few. */
     private static final String METADATA_PREFIX = "grpc-metadata-";
+
+    private static final String BEARER = "Bearer";
 
     private static final List<AsciiString> CONTEXT_HEADERS =
             List.of(
@@ -53,14 +61,16 @@ public final class JsonGateway implements RouteHandler {
         served.forEach(method -> methods.put(method.name(), method));
     }
 
-    /** Returns this gateway with support for calls over WebSocket. */
-    public RouteHandler withWebSockets() {
-        return new WebSocketGateway(this, JsonRequestReader.textBytesMax(messageBytesMax));
-    }
-
     @Override
     public void handle(HttpExchange exchange, RequestTarget target) {
-        serve(exchange, methodAt(target.path()), metadata(exchange));
+        ServiceMethod method = methodAt(target.path());
+        if (exchange.headers().contains(HttpHeaderNames.SEC_WEBSOCKET_VERSION)) {
+            int frameBytesMax = JsonRequestReader.textBytesMax(messageBytesMax);
+            exchange.upgradeToWebSocket(
+                    BEARER, frameBytesMax, socket -> serve(exchange, socket, method));
+        } else {
+            serve(exchange, method, metadata(exchange));
+        }
     }
 
     /**
@@ -87,8 +97,24 @@ public final class JsonGateway implements RouteHandler {
         } else if (!exchange.method().equals("POST")) {
             refuse(exchange, HttpResponseStatus.METHOD_NOT_ALLOWED, Status.UNIMPLEMENTED);
         } else {
-            JsonResponseSink out = new JsonResponseSink.HttpBody(exchange);
-            startCall(exchange, exchange.body(), method, metadata, out);
+            new JsonCall(exchange, null, method, metadata).start(messageBytesMax);
+        }
+    }
+
+    private void serve(HttpExchange exchange, WebSocket socket, @Nullable ServiceMethod method) {
+        if (method == null) {
+            exchange.reportRejection("a WebSocket for an unknown path");
+            refuse(socket, Status.NOT_FOUND.withDescription("Not Found"));
+        } else if (!exchange.memory().tryStayOpen(0)) {
+            exchange.reportRejection("no memory for a WebSocket");
+            refuse(socket, RequestErrors.NO_MEMORY);
+        } else {
+            Http2Headers metadata = newGatewayMetadata(exchange);
+            String token = tokenOfWebSocket(exchange);
+            if (token != null) {
+                metadata.add(RequestHeaders.AUTHORIZATION, token);
+            }
+            new JsonCall(exchange, socket, method, metadata).start(messageBytesMax);
         }
     }
 
@@ -104,19 +130,34 @@ public final class JsonGateway implements RouteHandler {
                 JsonErrors.body(status.withDescription(http.reasonPhrase())));
     }
 
-    void startCall(
-            HttpExchange exchange,
-            RequestSource source,
-            ServiceMethod method,
-            Http2Headers metadata,
-            JsonResponseSink out) {
-        new JsonRequestReader(exchange, source, method, metadata, out, messageBytesMax).start();
+    private static void refuse(WebSocket socket, Status status) {
+        var error = Unpooled.copiedBuffer(JsonErrors.body(status), StandardCharsets.UTF_8);
+        var _ = socket.writeText(error, true, true);
+        socket.close();
+    }
+
+    /**
+     * Browsers cannot set an authorization header on a WebSocket. As with etcd, a page passes its
+     * token in a cookie, or as the subprotocol after {@code Bearer}.
+     */
+    private static @Nullable String tokenOfWebSocket(HttpExchange exchange) {
+        for (CharSequence header : exchange.headers().getAll(HttpHeaderNames.COOKIE)) {
+            for (Cookie cookie : ServerCookieDecoder.STRICT.decodeAll(header.toString())) {
+                if (cookie.name().equals("token")) {
+                    return cookie.value();
+                }
+            }
+        }
+        String protocols = exchange.header(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL);
+        return protocols != null && protocols.startsWith(BEARER + ",")
+                ? protocols.substring(BEARER.length() + 1).strip()
+                : exchange.header(HttpHeaderNames.AUTHORIZATION);
     }
 
     /**
      * Returns new metadata with the gateway's marker and the request's session and trace headers.
      */
-    static Http2Headers newGatewayMetadata(HttpExchange exchange) {
+    private static Http2Headers newGatewayMetadata(HttpExchange exchange) {
         Http2Headers metadata = new DefaultHttp2Headers(/* validate= */ false);
         metadata.add(RequestHeaders.GATEWAY_MARKER, HttpExchange.JSON);
         for (AsciiString name : CONTEXT_HEADERS) {

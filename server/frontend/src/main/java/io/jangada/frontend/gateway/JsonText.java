@@ -1,5 +1,12 @@
 package io.jangada.frontend.gateway;
 
+import java.io.IOException;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
+import io.jangada.frontend.encoding.MessagePart;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.JsonFieldWriter;
+import com.google.protobuf.Message;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +20,21 @@ final class JsonText implements Appendable {
 
     private final StringBuilder current = new StringBuilder();
     private final List<byte[]> pieces = new ArrayList<>();
+
+    /** Prints a protobuf message or a {@link MessagePart} between two texts. */
+    static ByteBuf print(String before, Object message, String after) {
+        if (message instanceof MessagePart part) {
+            return Unpooled.wrappedBuffer(MessageEncoder.toJson(before, part, after));
+        }
+        JsonText text = new JsonText().append(before);
+        try {
+            JsonFieldWriter.PRINTER.appendTo((Message) message, text);
+        } catch (IOException impossible) {
+            throw new IllegalStateException("cannot print the response as JSON", impossible);
+        }
+        text.append(after).finishPiece();
+        return Unpooled.wrappedBuffer(text.pieces.toArray(byte[][]::new));
+    }
 
     @Override
     public JsonText append(CharSequence text) {
@@ -37,29 +59,8 @@ final class JsonText implements Appendable {
         return this;
     }
 
-    /** Appends text that is already encoded, without a copy. */
-    void appendUtf8(byte[] text) {
-        pieces().add(text);
-    }
-
     private void finishPiece() {
         pieces.add(current.toString().getBytes(StandardCharsets.UTF_8));
         current.setLength(0);
-    }
-
-    long bytes() {
-        long bytes = 0;
-        for (byte[] piece : pieces()) {
-            bytes += piece.length;
-        }
-        return bytes;
-    }
-
-    /** Returns the whole text in UTF-8. */
-    List<byte[]> pieces() {
-        if (!current.isEmpty()) {
-            finishPiece();
-        }
-        return pieces;
     }
 }

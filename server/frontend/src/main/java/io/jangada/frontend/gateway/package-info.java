@@ -1,9 +1,7 @@
 /**
  * The JSON gateway: the same services over plain HTTP. {@link JsonGateway} finds the method for a
- * path, and {@link JsonCall} is one call. {@link JsonRequestReader} reads its requests with the
- * help of {@link JsonSplitter}, {@link JsonResponseWriter} writes its responses to a {@link
- * JsonResponseSink}, and {@link JsonErrors} formats errors. {@link WebSocketGateway} serves the
- * same calls over WebSocket.
+ * path, and {@link JsonCall} is one call, over HTTP or WebSocket. {@link JsonRequestReader} reads its
+ * requests with the help of {@link JsonSplitter}.
  */
 @NullMarked
 package io.jangada.frontend.gateway;

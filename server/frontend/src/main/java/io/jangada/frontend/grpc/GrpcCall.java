@@ -1,5 +1,11 @@
 package io.jangada.frontend.grpc;
 
+import java.util.concurrent.CompletableFuture;
+import io.netty.util.concurrent.Future;
+import io.netty.buffer.Unpooled;
+import io.jangada.frontend.streaming.PieceWriter;
+import io.jangada.frontend.encoding.MessagePart;
+import static io.jangada.frontend.encoding.MessageEncoder.GRPC_PREFIX_BYTES;
 import io.grpc.Decompressor;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -25,13 +31,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A call over gRPC. It parses a short request straight from its frame, and writes a short response
- * straight into the socket's buffer. For all else it creates a {@link GrpcRequestReader} or a
- * {@link GrpcResponseWriter}.
+ * straight into the socket's buffer. Responses are never compressed.
  */
 final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
-    /** A stream is ready while less than this waits for the socket. */
-    static final int READY_BYTES = 512;
-
     /** The heap of an open call's stream, exchange and checks, as ClientCostTest measures it. */
     private static final int OPEN_CALL_BYTES = 1728;
 
@@ -41,9 +43,6 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
     /** A string and its array, without its text. */
     private static final long STRING_BYTES = 48;
 
-    /** The memory that a waiting message takes besides its bytes. */
-    private static final int MESSAGE_OVERHEAD_BYTES = 256;
-
     /** etcd's Go client takes this for a request that was never sent, and repeats even a write. */
     private static final Status NOT_SENT =
             Status.UNAVAILABLE.withDescription("there is no connection available");
@@ -51,18 +50,9 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
     private static final String KEEP_ALIVE = "etcdserverpb.Lease/LeaseKeepAlive";
     private static final String BACKUP = "etcdserverpb.Maintenance/Snapshot";
 
-    private final RequestParser parser;
-    private final @Nullable Decompressor decompressor;
-
-    /** Of a stream's responses. Guarded by this. */
-    private long unsentBytes;
-
-    // Owned by the event loop.
-    private @Nullable GrpcRequestReader reader;
-    private @Nullable GrpcResponseWriter writer;
-
-    /** The requests that were asked for before there was a reader. */
-    private int earlyDemand;
+    final RequestParser parser;
+    final @Nullable Decompressor decompressor;
+    private boolean responding;
 
     GrpcCall(
             Http2Exchange exchange,
@@ -81,14 +71,14 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
 
     @Override
     public boolean tryReadWholeBody(ByteBuf data) {
-        if (earlyDemand == 0 || !method().hasSingleRequest() || !parser.isShort(data)) {
+        if (!awaitsOnlyRequest() || !parser.isShort(data)) {
             return false;
         }
-        int length = data.readableBytes() - MessageDeframer.PREFIX_BYTES;
+        int length = data.readableBytes() - GRPC_PREFIX_BYTES;
         if (length > CallSlot.SMALL_REQUEST_BYTES) {
             exchange.countRequest(length);
         }
-        if (tryServeUnparsed(data, MessageDeframer.PREFIX_BYTES)) {
+        if (tryServeUnparsed(data, GRPC_PREFIX_BYTES)) {
             return true;
         }
         Object request;
@@ -108,17 +98,8 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
     @Override
     public void onBodyOpened(RequestBody body) {
         if (!isClosed()) {
-            reader = new GrpcRequestReader(this, body, parser, decompressor);
-            reader.addDemand(earlyDemand);
-            body.read(reader);
+            body.read(setReader(new GrpcRequestReader(this, body)));
         }
-    }
-
-    private GrpcResponseWriter writer() {
-        if (writer == null) {
-            writer = new GrpcResponseWriter(exchange);
-        }
-        return writer;
     }
 
     @Override
@@ -135,119 +116,55 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
     }
 
     @Override
-    protected void release() {
-        exchange.stopCounting();
-        if (reader != null) {
-            reader.close();
-        }
-    }
-
-    @Override
-    public void readRequests(int messages) {
-        GrpcRequestReader open = reader;
-        if (open == null) {
-            earlyDemand += messages; // Nothing has arrived yet.
-        } else if (open.isDelivering()) {
-            open.addDemand(messages); // The reader goes on when this request has been handled.
-        } else {
-            // In a task of its own, so that no request is delivered while another is being handled.
-            eventLoop()
-                    .execute(() -> {
-                        open.addDemand(messages);
-                        open.resume();
-                    });
-        }
-    }
-
-    @Override
-    protected void sendMessage(Object message) {
-        long bytes = MESSAGE_OVERHEAD_BYTES + sizeOf(message);
-        addUnsent(bytes);
-        exchange.runInOrder(() -> {
-            // A call counts only until its response starts, so that a slow reader does not block
-            // other clients.
-            if (!writer().hasStarted()) {
-                exchange.stopCounting();
-                if (reader != null) {
-                    reader.releaseSingleRequest();
-                }
-            }
-            writer().writeMessage(message, () -> onSent(bytes));
-        });
-    }
-
-    private synchronized long addUnsent(long bytes) {
-        unsentBytes += bytes;
-        return unsentBytes;
-    }
-
-    private static long sizeOf(Object message) {
-        if (message instanceof MessageBatch batch) {
-            return batch.encodedBytes();
-        }
-        return message instanceof StreamedMessage ? READY_BYTES : CallObserver.bytesOf(message);
-    }
-
-    private void onSent(long bytes) {
-        long unsent = addUnsent(-bytes);
-        if (unsent == 0 || (unsent < READY_BYTES && unsent + bytes >= READY_BYTES)) {
-            onReady();
-        }
-    }
-
-    @Override
-    protected void finish(@Nullable Object response, Status status, Metadata trailers) {
+    protected void finish(@Nullable Object response, Status status) {
         long bytes =
                 response == null || response instanceof StreamedMessage
                         ? 0
                         : CallObserver.bytesOf(response);
         if (bytes > CallMemory.INCLUDED_BYTES && !memory().tryKeepResponse(bytes)) {
-            finish(null, ResponseErrors.NO_MEMORY, NO_TRAILERS);
+            super.finish(null, ResponseErrors.NO_MEMORY);
         } else if (exchange.canRunAtOnce()) {
-            writeEnd(response, status, trailers);
+            finishOnLoop(response, status);
         } else {
-            exchange.runInOrder(() -> writeEnd(response, status, trailers));
+            exchange.runInOrder(() -> finishOnLoop(response, status));
         }
     }
 
-    private void writeEnd(@Nullable Object response, Status status, Metadata trailers) {
+    private void finishOnLoop(@Nullable Object response, Status status) {
         release();
         if (response == null) {
-            writeStatus(status, trailers);
+            finishWithoutResponse(status);
         } else if (response instanceof StreamedMessage || !tryWriteShort(response)) {
-            writer().writeMessage(response, null);
-            writer().close(status, trailers);
+            super.finish(response, status);
         }
     }
 
     private boolean tryWriteShort(Object response) {
-        int bytes = MessageDeframer.PREFIX_BYTES + CallObserver.bytesOf(response);
+        int bytes = GRPC_PREFIX_BYTES + CallObserver.bytesOf(response);
         try {
             return ((Http2Exchange) exchange)
                     .tryWriteShortResponse(GrpcFormat.INSTANCE, response, bytes);
         } catch (RuntimeException | OutOfMemoryError fault) {
-            writer().close(logFailure(fault), NO_TRAILERS);
+            super.finish(null, logFailure(fault));
             return true;
         }
     }
 
     /** Sends a refusal in the form that makes the client try another member. */
-    private void writeStatus(Status status, Metadata trailers) {
-        if (status.getCode() == Status.Code.UNAVAILABLE && isRepeatedOnlyByGrpc()) {
-            exchange.dismissClient(Dismissal.AT_ONCE);
-            exchange.refuse();
-            return;
-        }
+    private void finishWithoutResponse(Status status) {
         String text = status.getDescription();
         boolean behind = text != null && text.startsWith(RequestErrors.BEHIND_TEXT);
         ClientKind client = behind ? clientKind() : ClientKind.OTHER;
-        if (!client.isBalancedByGrpc()) {
-            writer().close(status, trailers);
-        } else if (client == ClientKind.JETCD && !writer().hasStarted()) {
+        if (status.getCode() == Status.Code.UNAVAILABLE && isRepeatedOnlyByGrpc()) {
+            exchange.dismissClient(Dismissal.AT_ONCE);
             exchange.refuse();
-        } else {
+        } else if (client == ClientKind.JETCD && !responding) {
+            exchange.refuse();
+        } else if (client.isBalancedByGrpc()) {
             exchange.dismissClient(dismissalOf(client));
-            writer().close(method().hasSingleResponse() ? NOT_SENT : status, trailers);
+            super.finish(null, method().hasSingleResponse() ? NOT_SENT : status);
+        } else {
+            super.finish(null, status);
         }
     }
 
@@ -256,7 +173,7 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
      * any call once if the server refuses its stream.
      */
     private boolean isRepeatedOnlyByGrpc() {
-        return !writer().hasStarted()
+        return !responding
                 && method().hasSingleRequest()
                 && !method().hasSingleResponse()
                 && !method().name().equals(BACKUP)
@@ -271,8 +188,53 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
         return client == ClientKind.GO ? Dismissal.BEFORE_RETRY : Dismissal.FAILING_RECONNECT;
     }
 
+    /**
+     * A long part is sent from its own buffer. A protobuf object waits on the heap, and takes
+     * direct memory only as the socket takes it.
+     */
     @Override
-    public synchronized boolean isReady() {
-        return !isClosed() && unsentBytes < READY_BYTES;
+    protected ByteBuf encode(Object response) {
+        if (response instanceof MessageBatch batch) {
+            return batch.encode(exchange.allocator());
+        }
+        int bytes = GRPC_PREFIX_BYTES + CallObserver.bytesOf(response);
+        ByteBuf framed =
+                response instanceof MessagePart && bytes > CallMemory.INCLUDED_BYTES
+                        ? exchange.allocator().directBuffer(bytes)
+                        : Unpooled.wrappedBuffer(new byte[bytes]);
+        try {
+            GrpcFormat.INSTANCE.encode(response, framed.nioBuffer(0, bytes));
+        } catch (RuntimeException | OutOfMemoryError fault) {
+            framed.release();
+            throw fault;
+        }
+        return framed.writerIndex(bytes);
+    }
+
+    @Override
+    protected Future<?> write(ByteBuf response) {
+        writeHeaders();
+        return exchange.writeData(response, false);
+    }
+
+    /** A message that fails half-way ends the call with trailers in its middle. */
+    @Override
+    protected CompletableFuture<Status> writePieces(StreamedMessage response) {
+        writeHeaders();
+        PieceWriter.Sink sink = (piece, _, _) -> PieceWriter.toStage(write(piece));
+        return PieceWriter.writeGrpc(response, exchange.allocator(), eventLoop(), sink);
+    }
+
+    private void writeHeaders() {
+        if (!responding) {
+            responding = true;
+            exchange.writeHeaders(GrpcHeaders.RESPONSE, false);
+        }
+    }
+
+    @Override
+    protected void writeStatus(Status status) {
+        exchange.writeHeaders(
+                responding ? GrpcHeaders.trailers(status) : GrpcHeaders.trailersOnly(status), true);
     }
 }

@@ -28,7 +28,7 @@ final class GrpcFormat extends ResponseFormat {
 
     @Override
     public void encode(Object message, ByteBuffer body) {
-        int length = body.remaining() - MessageDeframer.PREFIX_BYTES;
+        int length = body.remaining() - MessageEncoder.GRPC_PREFIX_BYTES;
         body.put((byte) 0).putInt(length);
         if (message instanceof MessagePart part) {
             MessageEncoder.writeProtobuf(part, body);

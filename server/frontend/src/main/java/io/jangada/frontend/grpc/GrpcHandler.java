@@ -26,7 +26,7 @@ import java.util.Set;
  */
 public final class GrpcHandler implements HttpHandler {
     private static final Http2Headers TOO_MANY_REQUESTS =
-            GrpcHeaders.trailersOnly(RequestErrors.TOO_MANY_REQUESTS.getStatus(), new Metadata());
+            GrpcHeaders.trailersOnly(RequestErrors.TOO_MANY_REQUESTS.getStatus());
 
     private record Route(
             ServiceMethod method, AdmissionController.Kind kind, RequestParser parser) {}
@@ -122,7 +122,7 @@ public final class GrpcHandler implements HttpHandler {
 
     private static Http2Headers unimplemented(String message) {
         return GrpcHeaders.trailersOnly(
-                Status.UNIMPLEMENTED.withDescription(message), new Metadata());
+                Status.UNIMPLEMENTED.withDescription(message));
     }
 
     private static Http2Headers unknownCompression(String encoding) {

@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Objects;
 
-/** The HTTP/2 headers of gRPC's responses. No service has binary keys. */
+/** The HTTP/2 headers of gRPC's responses. */
 final class GrpcHeaders {
     static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
     static final AsciiString ACCEPT_ENCODING = AsciiString.cached("grpc-accept-encoding");
@@ -49,20 +49,14 @@ final class GrpcHeaders {
                 || contentType.charAt(end) == ';';
     }
 
-    private static Metadata.Key<String> textKey(String name) {
-        return Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER);
-    }
-
     /** Returns the headers that end a response. */
-    static Http2Headers trailers(Status status, Metadata metadata) {
-        return status.isOk() && metadata.keys().isEmpty()
-                ? OK
-                : add(add(new DefaultHttp2Headers(), status), metadata);
+    static Http2Headers trailers(Status status) {
+        return status.isOk() ? OK : add(new DefaultHttp2Headers(), status);
     }
 
     /** Returns the headers of a whole response without messages. */
-    static Http2Headers trailersOnly(Status status, Metadata metadata) {
-        return add(add(new DefaultHttp2Headers().add(RESPONSE), status), metadata);
+    static Http2Headers trailersOnly(Status status) {
+        return add(new DefaultHttp2Headers().add(RESPONSE), status);
     }
 
     private static Http2Headers add(Http2Headers headers, Status status) {
@@ -71,15 +65,6 @@ final class GrpcHeaders {
         return description == null
                 ? headers
                 : headers.add(MESSAGE, percentEncode(ResponseErrors.abbreviate(description)));
-    }
-
-    private static Http2Headers add(Http2Headers headers, Metadata metadata) {
-        for (String name : metadata.keys()) {
-            for (String value : Objects.requireNonNull(metadata.getAll(textKey(name)))) {
-                headers.add(name, value);
-            }
-        }
-        return headers;
     }
 
     /** Also encodes a space at either end, which HTTP/2 does not allow in a value. */

@@ -1,246 +1,141 @@
 package io.jangada.frontend.grpc;
 
+import static io.jangada.frontend.encoding.MessageEncoder.GRPC_PREFIX_BYTES;
 import static io.jangada.frontend.grpc.RequestParser.internal;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+
 import io.grpc.Decompressor;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.admission.RequestErrors;
+import io.jangada.frontend.call.RequestReader;
 import io.jangada.frontend.http.RequestBody;
-import io.jangada.frontend.memory.CallMemory;
-import io.jangada.frontend.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Objects;
-
 /**
- * Reads a stream of requests, or a long or late one, and delivers each when the service asks for
- * it. A request waits for memory twice: at its prefix for its length, and when it is complete for
- * its parsed form. A stream is read no further meanwhile. Owned by the call's event loop.
+ * Reads gRPC's messages, each of which follows a compression flag and a length. It reserves that
+ * length before it keeps a byte of the message.
  */
-final class GrpcRequestReader implements RequestBody.Listener, CallMemory.WaitListener {
-    private enum State {
-        PREFIX,
-        AWAITING_UPLOAD,
-        UPLOADING,
-
-        /** A single request is complete, but the body has not ended. */
-        RECEIVED,
-
-        AWAITING_DEMAND,
-        AWAITING_PARSE,
-        CLOSED
-    }
+final class GrpcRequestReader extends RequestReader<ByteString> {
+    /** Small enough to be an ordinary young object. Protobuf parses one chunk without a copy. */
+    private static final int CHUNK_BYTES_MAX = 128 << 10;
 
     private final GrpcCall call;
-    private final RequestBody body;
-    private final CallMemory memory;
-    private final MessageDeframer deframer;
-    private final RequestParser parser;
-    private final @Nullable Decompressor decompressor;
-    private final boolean singleRequest;
-    private State state = State.PREFIX;
-    private int length;
-    private int elements;
-    private MessageDeframer.@Nullable Message received;
-    private long demand;
-    private boolean delivering;
 
-    GrpcRequestReader(
-            GrpcCall call,
-            RequestBody body,
-            RequestParser parser,
-            @Nullable Decompressor decompressor) {
+    /** The flag and the length, as far as they have arrived. */
+    private long prefix;
+
+    private int prefixBytes;
+    private boolean complete;
+    private ByteString fullChunks = ByteString.EMPTY;
+    private byte @Nullable [] chunk;
+    private int chunkBytes;
+
+    GrpcRequestReader(GrpcCall call, RequestBody body) {
+        super(call, body);
         this.call = call;
-        this.body = body;
-        this.memory = call.memory();
-        this.deframer = new MessageDeframer(parser.messageBytesMax);
-        this.parser = parser;
-        this.decompressor = decompressor;
-
-        this.singleRequest = call.method().hasSingleRequest();
-        body.setIdle(!singleRequest);
-    }
-
-    /** Allows further requests, which {@link #resume} then delivers. */
-    void addDemand(int messages) {
-        demand += messages;
-    }
-
-    /** Whether the service is handling a request of a stream. */
-    boolean isDelivering() {
-        return delivering;
-    }
-
-    void resume() {
-        if (state == State.PREFIX) {
-            body.resume();
-        } else if (state == State.AWAITING_DEMAND && demand > 0) {
-            reserveParsed();
-        }
     }
 
     @Override
-    public void onData(ByteBuf data) {
-        try {
-            switch (state) {
-                case PREFIX -> readPrefix(data);
-                case UPLOADING -> readMessage(data);
-                default ->
-                        throw internal(
-                                "the client sent a second request to a method that takes one");
+    protected @Nullable ByteString read(ByteBuf data) {
+        if (complete) {
+            throw internal("the client sent a second request to a method that takes one");
+        }
+        if (prefixBytes < GRPC_PREFIX_BYTES && !tryReadPrefix(data)) {
+            return null;
+        }
+        int length = (int) prefix;
+        while (fullChunks.size() < length) {
+            if (!data.isReadable()) {
+                return null;
             }
-        } catch (StatusRuntimeException invalid) {
-            abort(invalid.getStatus());
+            readChunk(data, length);
         }
+        complete = true;
+        return fullChunks;
     }
 
-    private void readPrefix(ByteBuf data) {
-        if (!singleRequest && demand == 0) {
-            body.pause();
-            return;
-        }
-        body.setIdle(false);
-        length = deframer.readLength(data);
-        if (length < 0) {
-            return;
-        }
-        memory.slot().countRequest(length);
-        if (memory.reserveUpload(length, this)) {
-            startUpload();
-            readMessage(data);
-        } else {
-            state = State.AWAITING_UPLOAD;
-            body.pause();
-        }
-    }
-
-    private void startUpload() {
-        state = State.UPLOADING;
-        // A stream would keep the wider window for its later requests.
-        if (singleRequest) {
-            body.expect(length);
-        }
-    }
-
-    private void readMessage(ByteBuf data) {
-        received = deframer.read(data);
-        if (received != null && singleRequest) {
-            state = State.RECEIVED;
-        } else if (received != null) {
-            reserveParsed();
-        }
-    }
-
-    @Override
-    public void onEnd() {
-        if (deframer.isInsideMessage()) {
-            abort(internal("the request ended in the middle of a message").getStatus());
-        } else if (state == State.RECEIVED) {
-            state = State.AWAITING_DEMAND;
-            resume();
-        } else {
-            call.onHalfClose();
-        }
-    }
-
-    private void reserveParsed() {
-        state = State.AWAITING_PARSE;
-        try {
-            long elementsMax = RequestCost.elementsMax(memory.client().account().totalBytes());
-            RequestParser.Cost cost =
-                    parser.measure(Objects.requireNonNull(received), decompressor, elementsMax);
-            elements = (int) Math.min(cost.elements(), Integer.MAX_VALUE);
-            if (memory.reserveRequest(cost.bytes(), this)) {
-                deliver();
-            } else {
-                body.pause();
+    /** Returns whether the prefix is complete, and the memory for its message is reserved. */
+    private boolean tryReadPrefix(ByteBuf data) {
+        for (; prefixBytes < GRPC_PREFIX_BYTES; prefixBytes++) {
+            if (!data.isReadable()) {
+                return false;
             }
-        } catch (StatusRuntimeException invalid) {
-            abort(invalid.getStatus());
+            prefix = prefix << Byte.SIZE | data.readUnsignedByte();
         }
+        long flag = prefix >>> Integer.SIZE;
+        long length = prefix & 0xffff_ffffL;
+        int lengthMax = call.parser.messageBytesMax;
+        if (flag > 1) {
+            throw internal("grpc: received unexpected payload format " + flag);
+        } else if (length > lengthMax) {
+            throw RequestErrors.overReceiveLimit(length, lengthMax).asRuntimeException();
+        }
+        memory.slot().countRequest((int) length);
+        return reserveUpload((int) length);
     }
 
-    @Override
-    public void onWaitEnded(boolean granted) {
-        if (!granted) {
-            abort(RequestErrors.NO_MEMORY);
-        } else if (state == State.AWAITING_UPLOAD) {
-            startUpload();
-        } else if (state == State.AWAITING_PARSE) {
-            deliver();
-        }
-        body.resume();
-    }
-
-    private void deliver() {
-        if (elements > RequestCost.elementsAffordable(memory, elements)) {
-            memory.client().account().reportShortage(MemoryKind.REQUESTS);
-            abort(RequestErrors.NO_MEMORY);
-            return;
-        }
-        Object request;
-        try {
-            request = parser.parse(Objects.requireNonNull(received), decompressor);
-        } catch (StatusRuntimeException invalid) {
-            abort(invalid.getStatus());
-            return;
-        }
-        received = null;
-        memory.releaseUpload();
-        demand--;
-        if (singleRequest) {
-            state = State.CLOSED;
-            call.onRequest(request);
-            call.onHalfClose();
-        } else {
-            state = State.PREFIX;
-            body.setIdle(true);
-            delivering = true;
-            try {
-                call.onRequest(request);
-            } finally {
-                delivering = false;
+    private void readChunk(ByteBuf data, int length) {
+        if (chunk == null) {
+            // A stream would keep the wider window for its later requests.
+            if (singleRequest && fullChunks.isEmpty()) {
+                body.expect(length);
             }
-            memory.releaseRequest(); // The service reserves what it keeps.
+            chunk = new byte[Math.min(CHUNK_BYTES_MAX, length - fullChunks.size())];
+            chunkBytes = 0;
+        }
+        int bytes = Math.min(data.readableBytes(), chunk.length - chunkBytes);
+        data.readBytes(chunk, chunkBytes, bytes);
+        chunkBytes += bytes;
+        if (chunkBytes == chunk.length) {
+            fullChunks = fullChunks.concat(UnsafeByteOperations.unsafeWrap(chunk));
+            chunk = null;
         }
     }
 
     @Override
-    public void onFailed(RequestBody.Failure failure) {
-        abort(
-                switch (failure) {
-                    case STALLED -> RequestErrors.STALLED;
-                    case QUEUE_FULL ->
-                            singleRequest
-                                    ? RequestErrors.NO_MEMORY
-                                    : RequestErrors.NO_MEMORY_FOR_STREAM;
-                });
-    }
-
-    /** The service may have closed the call on another thread, and reading must stop at once. */
-    private void abort(Status status) {
-        call.abort(status);
-        close();
-    }
-
-    /** Stops counting a single request that was delivered: the service has responded to it. */
-    void releaseSingleRequest() {
-        if (state == State.CLOSED) {
-            memory.releaseRequest();
+    protected @Nullable ByteString readEnd(boolean last) {
+        if (prefixBytes > 0) {
+            throw internal("the request ended in the middle of a message");
         }
+        return null;
     }
 
-    /** Drops the requests that were not delivered, and ignores all later ones. */
-    void close() {
-        state = State.CLOSED;
-        received = null;
-        deframer.reset();
-        memory.releaseUpload();
-        memory.releaseRequest();
-        body.discard();
+    @Override
+    protected boolean awaitsInput() {
+        return singleRequest || prefixBytes > 0;
+    }
+
+    @Override
+    protected void dropUpload() {
+        prefix = 0;
+        prefixBytes = 0;
+        complete = false;
+        fullChunks = ByteString.EMPTY;
+        chunk = null;
+    }
+
+    @Override
+    protected Cost measure(ByteString request) {
+        return call.parser.measure(request, decompressor(), elementsMax());
+    }
+
+    @Override
+    protected Message parse(ByteString request, Cost measured, long elementsAffordable) {
+        if (measured.elements() > elementsAffordable) {
+            throw reportShortage();
+        }
+        return call.parser.parse(request, decompressor());
+    }
+
+    private @Nullable Decompressor decompressor() {
+        boolean compressed = prefix >>> Integer.SIZE == 1;
+        if (compressed && call.decompressor == null) {
+            throw internal("grpc: compressed flag set with identity or empty encoding");
+        }
+        return compressed ? call.decompressor : null;
     }
 }

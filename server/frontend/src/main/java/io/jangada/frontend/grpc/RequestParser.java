@@ -1,5 +1,7 @@
 package io.jangada.frontend.grpc;
 
+import io.jangada.frontend.call.RequestReader.Cost;
+import static io.jangada.frontend.encoding.MessageEncoder.GRPC_PREFIX_BYTES;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -38,12 +40,8 @@ final class RequestParser {
     /** Protobuf has no exception type for its recursion limit. */
     private static final String TOO_DEEP = "too many levels of nesting";
 
-    /** The heap that a message takes once it is parsed, and the elements among that. */
-    record Cost(long bytes, long elements) {
-        static Cost of(long messageBytes, long elements) {
-            return new Cost(RequestCost.of(messageBytes, elements), elements);
-        }
-    }
+    private static final String CORRUPT_COMPRESSION =
+            "grpc: failed to decompress the received message";
 
     /** The limit for one request, before and after decompression. */
     final int messageBytesMax;
@@ -71,7 +69,7 @@ final class RequestParser {
     /** Whether a body is one uncompressed message, so short that its call's memory covers it. */
     boolean isShort(ByteBuf body) {
         int start = body.readerIndex();
-        int length = body.readableBytes() - MessageDeframer.PREFIX_BYTES;
+        int length = body.readableBytes() - GRPC_PREFIX_BYTES;
         return length >= 0
                 && length <= messageBytesMax
                 && length <= RequestCost.INCLUDED_LENGTH_MAX
@@ -84,33 +82,27 @@ final class RequestParser {
      * memory. It does not move the index of {@code body}.
      */
     @Nullable Message tryParseShort(ByteBuf body) {
-        int start = body.readerIndex();
-        int length = body.readableBytes() - MessageDeframer.PREFIX_BYTES;
-        byte[] array = new byte[length];
-        body.getBytes(start + MessageDeframer.PREFIX_BYTES, array);
-        ByteString bytes = UnsafeByteOperations.unsafeWrap(array);
-        if (hasElements
-                && RequestCost.of(length, countElements(bytes.newCodedInput(), Integer.MAX_VALUE))
-                        > CallMemory.INCLUDED_BYTES) {
-            return null;
-        }
-        return parse(bytes.newCodedInput());
+        byte[] array = new byte[body.readableBytes() - GRPC_PREFIX_BYTES];
+        body.getBytes(body.readerIndex() + GRPC_PREFIX_BYTES, array);
+        ByteString message = UnsafeByteOperations.unsafeWrap(array);
+        return hasElements
+                        && measure(message, null, Integer.MAX_VALUE).bytes()
+                                > CallMemory.INCLUDED_BYTES
+                ? null
+                : parse(message, null);
     }
 
-    /** Measures {@code message} without allocating its parsed form. */
-    Cost measure(
-            MessageDeframer.Message message,
-            @Nullable Decompressor decompressor,
-            long elementsMax) {
-        if (!message.compressed()) {
-            ByteString bytes = message.bytes();
-            return Cost.of(
-                    bytes.size(),
-                    hasElements ? countElements(bytes.newCodedInput(), elementsMax) : 0);
+    /**
+     * Measures {@code message} without allocating its parsed form.
+     *
+     * @param decompressor null if the message is not compressed
+     */
+    Cost measure(ByteString message, @Nullable Decompressor decompressor, long elementsMax) {
+        if (decompressor == null) {
+            return Cost.of(message.size(), countElements(message.newCodedInput(), elementsMax));
         }
-
-        try (InputStream forLength = decompress(message, decompressor);
-                InputStream forElements = decompress(message, decompressor)) {
+        try (InputStream forLength = decompressor.decompress(message.newInput());
+                InputStream plain = decompressor.decompress(message.newInput())) {
             long length = forLength.skip(messageBytesMax);
             if (forLength.read() >= 0) {
                 throw Status.RESOURCE_EXHAUSTED
@@ -119,19 +111,15 @@ final class RequestParser {
                                         + messageBytesMax)
                         .asRuntimeException();
             }
-            return Cost.of(
-                    length,
-                    hasElements
-                            ? countElements(CodedInputStream.newInstance(forElements), elementsMax)
-                            : 0);
-        } catch (IOException corrupt) {
-            throw corruptCompression();
+            return Cost.of(length, countElements(CodedInputStream.newInstance(plain), elementsMax));
+        } catch (IOException _) {
+            throw internal(CORRUPT_COMPRESSION);
         }
     }
 
     private long countElements(CodedInputStream in, long elementsMax) {
         Descriptor type = prototype.getDescriptorForType();
-        long elements = RequestCost.countElements(in, type, elementsMax);
+        long elements = hasElements ? RequestCost.countElements(in, type, elementsMax) : 0;
         if (elements > elementsMax) {
             throw RequestCost.tooManyElements(type, elementsMax);
         }
@@ -139,14 +127,14 @@ final class RequestParser {
     }
 
     /** Parses a message that {@link #measure} has accepted. */
-    Message parse(MessageDeframer.Message message, @Nullable Decompressor decompressor) {
-        if (!message.compressed()) {
-            return parse(message.bytes().newCodedInput());
+    Message parse(ByteString message, @Nullable Decompressor decompressor) {
+        if (decompressor == null) {
+            return parse(message.newCodedInput());
         }
-        try (InputStream plain = decompress(message, decompressor)) {
+        try (InputStream plain = decompressor.decompress(message.newInput())) {
             return parse(CodedInputStream.newInstance(plain));
-        } catch (IOException corrupt) {
-            throw corruptCompression();
+        } catch (IOException _) {
+            throw internal(CORRUPT_COMPRESSION);
         }
     }
 
@@ -166,19 +154,6 @@ final class RequestParser {
                     ? RequestErrors.TOO_MANY_OPERATIONS
                     : internal("Invalid protobuf byte sequence");
         }
-    }
-
-    private static InputStream decompress(
-            MessageDeframer.Message message, @Nullable Decompressor decompressor)
-            throws IOException {
-        if (decompressor == null) {
-            throw internal("grpc: compressed flag set with identity or empty encoding");
-        }
-        return decompressor.decompress(message.bytes().newInput());
-    }
-
-    private static StatusRuntimeException corruptCompression() {
-        return internal("grpc: failed to decompress the received message");
     }
 
     static StatusRuntimeException internal(String description) {

@@ -3,7 +3,7 @@
  * of its server.
  *
  * <p>Read {@link io.jangada.frontend.grpc.GrpcHandler} (which calls are accepted), then {@code
- * GrpcCall} with its {@code GrpcRequestReader} and {@code GrpcResponseWriter}.
+ * GrpcCall} with its {@code GrpcRequestReader}.
  */
 @NullMarked
 package io.jangada.frontend.grpc;

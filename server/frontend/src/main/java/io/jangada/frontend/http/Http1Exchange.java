@@ -37,7 +37,6 @@ final class Http1Exchange extends HttpExchange {
     private final Http1Handler http1;
     private boolean keepsConnection;
     private boolean responding;
-    private boolean upgraded;
 
     Http1Exchange(ClientConnection connection, HttpRequest request, Http1Handler http1) {
         super(connection, convertHeaders(request));
@@ -109,11 +108,6 @@ final class Http1Exchange extends HttpExchange {
     }
 
     @Override
-    boolean isUpgraded() {
-        return upgraded;
-    }
-
-    @Override
     public boolean isHttp2() {
         return false;
     }
@@ -130,7 +124,7 @@ final class Http1Exchange extends HttpExchange {
             }
         }
         if (!HttpUtil.isContentLengthSet(response) && !isHead()) {
-            // In HTTP/1.0, only the end of the connection can mark the end of the body().
+            // In HTTP/1.0, only the end of the connection can mark the end of the body.
             boolean chunked = request.protocolVersion().isKeepAliveDefault();
             HttpUtil.setTransferEncodingChunked(response, chunked);
             keepsConnection &= chunked;
@@ -189,10 +183,14 @@ final class Http1Exchange extends HttpExchange {
     }
 
     private void upgrade(String subprotocol, int frameBytesMax, Consumer<WebSocket> onOpen) {
-        WebSocket socket;
+        RequestBody ofRequest = body();
+        WebSocket socket = new WebSocket(this, frameBytesMax);
+        body = new RequestBody(this);
+        body.read(socket);
         try {
-            socket = WebSocket.accept(this, request, subprotocol, frameBytesMax);
+            socket.handshake(request, subprotocol);
         } catch (WebSocketHandshakeException malformed) {
+            body = ofRequest;
             respond(HttpResponseStatus.BAD_REQUEST, TEXT, malformed.getMessage() + "\n");
             return;
         }

@@ -1,5 +1,6 @@
 package io.jangada.frontend.http;
 
+import io.netty.buffer.ByteBuf;
 import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.frontend.memory.MemoryKind;
 import io.netty.channel.ChannelFuture;
@@ -65,6 +66,8 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
         try {
             if (!closed && message instanceof HttpObject part) {
                 handle(part);
+            } else if (!closed && current != null && message instanceof ByteBuf ofWebSocket) {
+                int _ = current.body().receive(ofWebSocket);
             }
         } finally {
             handling = false;
@@ -92,7 +95,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
 
     /** A few waiting bytes do not stop the reading, which notices a client that has gone. */
     private void updateReading() {
-        if (!closed && (current == null || !current.isUpgraded())) {
+        if (!closed) {
             boolean blocked =
                     acceptsInput()
                             ? current != null && current.body().hasBacklog()
@@ -134,9 +137,7 @@ final class Http1Handler extends ChannelInboundHandlerAdapter implements Connect
         boolean staysOpen =
                 connection.memory.usedBytes(MemoryKind.STREAMS) > 0
                         && !VitalRoutes.contains(exchange.target());
-        if (staysOpen
-                || exchange.isUpgraded()
-                || silent > TimeUnit.SECONDS.toMillis(Transfer.IDLE_SECONDS_MAX)) {
+        if (staysOpen || silent > TimeUnit.SECONDS.toMillis(Transfer.IDLE_SECONDS_MAX)) {
             connection.evict();
         } else {
             Runnable again = () -> checkHalfClosed(writes, silent + HALF_CLOSED_POLL_MILLIS);

@@ -50,6 +50,7 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     @Nullable RequestBody body;
     private @Nullable ResponseOutput output;
     @Nullable ExchangeListener call;
+    boolean upgraded;
 
     private Http2Headers headers;
     private final String target;
@@ -147,13 +148,9 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
 
     public abstract boolean isHttp2();
 
-    boolean isUpgraded() {
-        return false;
-    }
-
     /** Names the way of a JSON request: {@code json}, {@code websocket} or {@code console}. */
     public final String jsonTransport() {
-        if (isUpgraded()) {
+        if (upgraded) {
             return "websocket";
         }
         RequestTarget parsed = RequestTarget.parse(target());
@@ -461,7 +458,7 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
         releaseSlot();
     }
 
-    private void runGuarded(Runnable task) {
+    final void runGuarded(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | OutOfMemoryError fault) {

@@ -6,27 +6,31 @@ import io.netty.buffer.Unpooled;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes a request's body to its reader, with backpressure. While the reader is paused, the bytes
- * that still arrive wait here, and the client is allowed no more than its flow-control window or
- * one read of the socket. While it is not paused, the client has to make progress. Owned by the
- * connection's event loop.
+ * Passes a request's body to its reader, with backpressure. What the reader does not take waits
+ * here, and the client is allowed no more than its flow-control window or one read of the socket.
+ * While nothing waits, the client has to make progress. Owned by the connection's event loop.
  */
-public final class RequestBody implements RequestSource, Transfer.Owner {
+public final class RequestBody implements Transfer.Owner {
     /** The reader of a body. */
     public interface Listener {
         /**
-         * Reads some of {@code data}, or pauses. It is called again for the rest, and must not keep
-         * the buffer.
+         * Reads some of {@code data}, and is called again for the rest. It must not keep the
+         * buffer.
+         *
+         * @return false if the rest has to wait until {@link #resume}
          */
-        void onData(ByteBuf data);
+        boolean onData(ByteBuf data);
 
-        void onEnd();
-
-        /** Called at the end of each message of a WebSocket. */
-        default void onMessageEnd() {}
+        /** Called at the end of a body, which is the last, and of each message of a WebSocket. */
+        void onEnd(boolean last);
 
         /** The rest of the body is discarded, and the reader has to respond with an error. */
         void onFailed(Failure failure);
+
+        /** Returns whether the client owes nothing now, as between the requests of a stream. */
+        default boolean mayBeSilent() {
+            return false;
+        }
     }
 
     /** Why a body is not read to its end. */
@@ -34,18 +38,19 @@ public final class RequestBody implements RequestSource, Transfer.Owner {
         /** The client has stopped sending; see {@link Transfer}. */
         STALLED,
 
-        /** The member has no room for what has arrived during a pause. */
+        /** The member has no room for what the reader has not taken. */
         QUEUE_FULL
     }
 
     private record Skipping(Runnable then) implements Listener {
         @Override
-        public void onData(ByteBuf data) {
+        public boolean onData(ByteBuf data) {
             data.skipBytes(data.readableBytes());
+            return true;
         }
 
         @Override
-        public void onEnd() {
+        public void onEnd(boolean last) {
             then.run();
         }
 
@@ -64,10 +69,8 @@ public final class RequestBody implements RequestSource, Transfer.Owner {
     /** A copy on the heap: a slice of the socket's buffer would keep all of that buffer. */
     private @Nullable ByteBuf backlog;
 
-    private boolean paused;
     private boolean delivering;
     private boolean complete;
-    private boolean idle;
 
     RequestBody(HttpExchange exchange) {
         this.exchange = exchange;
@@ -75,26 +78,20 @@ public final class RequestBody implements RequestSource, Transfer.Owner {
         transfer.markUpload();
     }
 
-    @Override
+    /** Sets the reader. A handler must do so before it returns. */
     public void read(Listener reader) {
         listener = reader;
+        resume();
     }
 
     /** Like {@link #read}, but ignores the bytes and runs {@code then} after the last. */
     public void skip(Runnable then) {
-        listener = new Skipping(then);
+        read(new Skipping(then));
     }
 
-    @Override
-    public void pause() {
-        paused = true;
-        updateTransfer();
-    }
-
-    @Override
-    public void setIdle(boolean mayBeSilent) {
-        idle = mayBeSilent;
-        updateTransfer();
+    /** Ignores the rest of the body. */
+    void discard() {
+        read(DISCARD);
     }
 
     /** Lets the client send the rest of the body at once: the reader has reserved its length. */
@@ -102,10 +99,8 @@ public final class RequestBody implements RequestSource, Transfer.Owner {
         exchange.widenWindow(bytes);
     }
 
-    @Override
+    /** Offers the reader what waits, and asks it again whether the client may be silent. */
     public void resume() {
-        paused = false;
-        updateTransfer();
         if (delivering) {
             return;
         }
@@ -119,14 +114,12 @@ public final class RequestBody implements RequestSource, Transfer.Owner {
             }
             exchange.onBacklogRead(before - waiting.readableBytes());
         }
-        deliverEnd();
-    }
-
-    /** Ignores the rest of the body. */
-    public void discard() {
-        listener = DISCARD;
-        idle = false;
-        resume();
+        if (complete && backlog == null) {
+            Listener last = listener;
+            listener = DISCARD;
+            exchange.runGuarded(() -> last.onEnd(true));
+        }
+        updateTransfer();
     }
 
     /** Returns how many of the bytes have to wait. */
@@ -141,7 +134,21 @@ public final class RequestBody implements RequestSource, Transfer.Owner {
             fail(Failure.QUEUE_FULL);
             return 0;
         }
+        updateTransfer();
         return waiting;
+    }
+
+    private void deliver(ByteBuf data) {
+        delivering = true;
+        for (boolean reads = true; reads && data.isReadable(); ) {
+            try {
+                reads = listener.onData(data);
+            } catch (RuntimeException | OutOfMemoryError fault) {
+                discard();
+                exchange.fail(fault);
+            }
+        }
+        delivering = false;
     }
 
     private boolean tryKeep(ByteBuf data) {
@@ -161,12 +168,11 @@ public final class RequestBody implements RequestSource, Transfer.Owner {
 
     void receiveEnd() {
         complete = true;
-        updateTransfer();
-        deliverEnd();
+        resume();
     }
 
     void updateTransfer() {
-        if (complete || paused || idle || !exchange.canReceive()) {
+        if (complete || backlog != null || listener.mayBeSilent() || !exchange.canReceive()) {
             transfer.stop();
         } else {
             transfer.start();
@@ -185,11 +191,7 @@ public final class RequestBody implements RequestSource, Transfer.Owner {
     private void fail(Failure failure) {
         Listener last = listener;
         discard();
-        try {
-            last.onFailed(failure);
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            exchange.fail(fault);
-        }
+        exchange.runGuarded(() -> last.onFailed(failure));
     }
 
     /** Returns whether the client has sent all of the request. */
@@ -199,30 +201,5 @@ public final class RequestBody implements RequestSource, Transfer.Owner {
 
     boolean hasBacklog() {
         return backlog != null;
-    }
-
-    private void deliver(ByteBuf data) {
-        delivering = true;
-        while (data.isReadable() && !paused) {
-            try {
-                listener.onData(data);
-            } catch (RuntimeException | OutOfMemoryError fault) {
-                discard();
-                exchange.fail(fault);
-            }
-        }
-        delivering = false;
-    }
-
-    private void deliverEnd() {
-        if (complete && backlog == null && !paused) {
-            Listener last = listener;
-            listener = DISCARD;
-            try {
-                last.onEnd();
-            } catch (RuntimeException | OutOfMemoryError fault) {
-                exchange.fail(fault);
-            }
-        }
     }
 }

@@ -68,9 +68,4 @@ final class ResponseOutput implements Transfer.Owner {
     void advance(int bytes) {
         transfer.advance(bytes);
     }
-
-    /** Call this when everything is sent, but the call lasts until the client closes it. */
-    void releaseResponse() {
-        exchange.memory().response().clear();
-    }
 }

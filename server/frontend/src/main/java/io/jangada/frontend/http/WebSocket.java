@@ -3,15 +3,12 @@ package io.jangada.frontend.http;
 import io.jangada.frontend.http.codec.WebSocketFrameReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.handler.codec.http.DefaultFullHttpRequest;
-import io.netty.handler.codec.http.EmptyHttpHeaders;
-import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.DefaultFullHttpRequest;
+import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
@@ -28,36 +25,33 @@ import org.jspecify.annotations.Nullable;
 import java.nio.channels.ClosedChannelException;
 
 /**
- * The server's side of a WebSocket. Text and binary messages are read alike, with the backpressure
- * of a request's body. Owned by the connection's event loop.
+ * The server's side of a WebSocket. All bytes after the upgrade request are a body without an end,
+ * whose text and binary messages are read alike. Owned by the connection's event loop.
  */
-public final class WebSocket implements RequestSource {
+public final class WebSocket implements RequestBody.Listener, WebSocketFrameReader.Listener {
     /** How long the client has to confirm a close. Closing earlier could cost it unread data. */
     private static final long CLOSE_TIMEOUT_MILLIS = 2000;
 
+    /** Takes the place of the HTTP decoder, and lets the bytes pass. */
+    private static final class NoDecoder extends ChannelInboundHandlerAdapter
+            implements WebSocketFrameDecoder {}
+
+    private final HttpExchange exchange;
     private final ClientConnection connection;
-    private final Channel channel;
-    private final ResponseOutput output;
     private final WebSocketFrameReader frames;
-
-    /** All bytes after the upgrade request. */
-    private final RequestBody input;
-
     private RequestBody.@Nullable Listener reader;
-    private boolean readerIdle;
+    private boolean readerWaits;
+
+    /** Reading waits for a pong, so that those of a client that reads none do not pile up. */
     private boolean awaitingPong;
 
     /** The write of this side's close frame, after which nothing else is written. */
     private @Nullable ChannelFuture closeFrame;
 
-    private WebSocket(HttpExchange exchange, int frameBytesMax) {
+    WebSocket(HttpExchange exchange, int frameBytesMax) {
+        this.exchange = exchange;
         this.connection = exchange.connection;
-        this.channel = connection.channel;
-        this.output = exchange.output();
-        this.frames = new WebSocketFrameReader(frameBytesMax, new FrameListener());
-        this.input = new RequestBody(exchange);
-        input.read(new InputListener());
-        input.pause(); // The handshake may pass on frames before there is a reader.
+        this.frames = new WebSocketFrameReader(frameBytesMax, this);
     }
 
     /**
@@ -65,65 +59,82 @@ public final class WebSocket implements RequestSource {
      *
      * @throws WebSocketHandshakeException if the request is malformed; nothing has changed then
      */
-    static WebSocket accept(
-            HttpExchange exchange, HttpRequest request, String subprotocol, int frameBytesMax) {
+    void handshake(HttpRequest request, String subprotocol) {
         FullHttpRequest whole =
                 new DefaultFullHttpRequest(
-                        request.protocolVersion(),
-                        request.method(),
-                        request.uri(),
-                        Unpooled.EMPTY_BUFFER,
-                        request.headers(),
-                        EmptyHttpHeaders.INSTANCE);
-        WebSocket socket = new WebSocket(exchange, frameBytesMax);
-        WebSocketServerHandshaker13 handshaker =
-                new WebSocketServerHandshaker13(request.uri(), subprotocol, false, frameBytesMax) {
+                        request.protocolVersion(), request.method(), request.uri());
+        whole.headers().set(request.headers());
+        ChannelFuture _ =
+                new WebSocketServerHandshaker13(request.uri(), subprotocol, false, 0) {
                     @Override
                     protected WebSocketFrameDecoder newWebsocketDecoder() {
-                        return socket.new InputHandler();
+                        return new NoDecoder();
                     }
-                };
-        ChannelFuture _ = handshaker.handshake(socket.channel, whole);
-        return socket;
+                }.handshake(connection.channel, whole);
     }
 
-    @Override
+    /** Sets the reader of the messages, which resumes the exchange's body after a wait. */
     public void read(RequestBody.Listener messages) {
         reader = messages;
-        resume();
+        exchange.body().resume();
     }
 
+    /** The handshake may pass on frames before there is a reader. */
     @Override
-    public void pause() {
-        input.pause();
-    }
-
-    @Override
-    public void resume() {
-        if (!awaitingPong) {
-            input.resume();
+    public boolean onData(ByteBuf data) {
+        readerWaits = awaitingPong || (reader == null && closeFrame == null);
+        if (!readerWaits) {
+            frames.read(data);
         }
-        channel.config().setAutoRead(!input.hasBacklog());
+        return !readerWaits;
     }
 
     @Override
-    public void setIdle(boolean mayBeSilent) {
-        readerIdle = mayBeSilent;
-        input.setIdle(readerIdle && !frames.isInsideFrame());
+    public void onPayload(ByteBuf payload) {
+        if (reader == null) {
+            payload.skipBytes(payload.readableBytes());
+        } else {
+            readerWaits = !reader.onData(payload);
+        }
     }
 
-    /**
-     * Reading waits for the write, so that the pongs of a client that reads none do not pile up.
-     */
-    private void sendPong(ByteBuf payload) {
+    @Override
+    public void onEnd(boolean last) {
+        if (reader != null) {
+            reader.onEnd(last);
+        }
+    }
+
+    @Override
+    public void onFailed(RequestBody.Failure failure) {
+        if (reader != null) {
+            reader.onFailed(failure);
+        }
+    }
+
+    @Override
+    public boolean mayBeSilent() {
+        return awaitingPong || (!frames.isInsideFrame() && (reader == null || reader.mayBeSilent()));
+    }
+
+    @Override
+    public void onPing(ByteBuf payload) {
         awaitingPong = true;
-        pause();
-        ChannelFuture _ =
+        Future<?> _ =
                 write(new PongWebSocketFrame(Unpooled.copiedBuffer(payload)))
                         .addListener(_ -> {
                             awaitingPong = false;
-                            resume();
+                            exchange.body().resume();
                         });
+    }
+
+    @Override
+    public void onClose(WebSocketCloseStatus status) {
+        if (!status.equals(WebSocketCloseStatus.NORMAL_CLOSURE)) {
+            connection.reportRejection("WebSocket error " + status);
+        }
+        exchange.body().discard();
+        ChannelFuture _ = sendClose(status).addListener(ChannelFutureListener.CLOSE);
     }
 
     /**
@@ -131,11 +142,6 @@ public final class WebSocket implements RequestSource {
      * taken it, and fails if the client has gone.
      */
     public Future<?> writeText(ByteBuf content, boolean first, boolean last) {
-        if (closeFrame != null) {
-            content.release();
-            return channel.newFailedFuture(new ClosedChannelException());
-        }
-
         return write(
                 first
                         ? new TextWebSocketFrame(last, 0, content)
@@ -147,10 +153,10 @@ public final class WebSocket implements RequestSource {
         ChannelFuture _ =
                 sendClose(WebSocketCloseStatus.NORMAL_CLOSURE)
                         .addListener(_ -> {
-                            output.releaseResponse();
+                            exchange.memory().response().clear();
                             connection.runAfter(CLOSE_TIMEOUT_MILLIS, connection::closeNow);
                         });
-        resume();
+        exchange.body().resume();
     }
 
     private ChannelFuture sendClose(WebSocketCloseStatus status) {
@@ -162,77 +168,14 @@ public final class WebSocket implements RequestSource {
     }
 
     private ChannelFuture write(WebSocketFrame frame) {
+        if (closeFrame != null) {
+            frame.release();
+            return connection.channel.newFailedFuture(new ClosedChannelException());
+        }
         connection.scheduleFlush();
         int bytes = frame.content().readableBytes();
-        ChannelFuture written = channel.write(frame);
-        output.track(written, bytes);
+        ChannelFuture written = connection.channel.write(frame);
+        exchange.output().track(written, bytes);
         return written;
-    }
-
-    private final class InputHandler extends SimpleChannelInboundHandler<ByteBuf>
-            implements WebSocketFrameDecoder {
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, ByteBuf data) {
-            int _ = input.receive(data);
-            channel.config().setAutoRead(!input.hasBacklog());
-        }
-
-        @Override
-        public void handlerRemoved(ChannelHandlerContext context) {
-            input.discard();
-        }
-    }
-
-    private final class InputListener implements RequestBody.Listener {
-        @Override
-        public void onData(ByteBuf data) {
-            frames.read(data);
-            setIdle(readerIdle);
-        }
-
-        /** The input lasts as long as the connection. */
-        @Override
-        public void onEnd() {}
-
-        @Override
-        public void onFailed(RequestBody.Failure failure) {
-            if (reader != null) {
-                reader.onFailed(failure);
-            }
-        }
-    }
-
-    private final class FrameListener implements WebSocketFrameReader.Listener {
-        @Override
-        public void onData(ByteBuf payload) {
-            if (reader == null) {
-                payload.skipBytes(payload.readableBytes());
-            } else {
-                reader.onData(payload);
-            }
-        }
-
-        @Override
-        public void onMessageEnd() {
-            if (reader != null) {
-                reader.onMessageEnd();
-            }
-        }
-
-        @Override
-        public void onPing(ByteBuf payload) {
-            if (closeFrame == null) {
-                sendPong(payload);
-            }
-        }
-
-        @Override
-        public void onClose(WebSocketCloseStatus status) {
-            if (!status.equals(WebSocketCloseStatus.NORMAL_CLOSURE)) {
-                connection.reportRejection("WebSocket error " + status);
-            }
-            input.discard();
-            ChannelFuture _ = sendClose(status).addListener(ChannelFutureListener.CLOSE);
-        }
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.frontend.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 
 import org.junit.jupiter.api.Test;
@@ -19,7 +18,7 @@ final class GrpcHeadersTest {
         Status error =
                 Status.INVALID_ARGUMENT.withDescription(
                         "the name " + "€".repeat(100_000) + " is invalid");
-        assertThat(GrpcHeaders.trailers(error, new Metadata()).get("grpc-message").toString())
+        assertThat(GrpcHeaders.trailers(error).get("grpc-message").toString())
                 .startsWith("the name ")
                 .endsWith(" is invalid")
                 .hasSizeLessThan(7500);

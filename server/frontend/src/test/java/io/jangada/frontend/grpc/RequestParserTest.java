@@ -25,8 +25,8 @@ class RequestParserTest {
     private static final int UNKNOWN_FIELDS = 1000;
 
     /** Field 15, a varint, is unknown to every request of this test. */
-    private static final MessageDeframer.Message UNKNOWN =
-            new MessageDeframer.Message(ByteString.fromHex("7801".repeat(UNKNOWN_FIELDS)), false);
+    private static final ByteString UNKNOWN =
+            ByteString.fromHex("7801".repeat(UNKNOWN_FIELDS));
 
     private static List<Message> flatAndNested() {
         return List.of(
@@ -61,7 +61,7 @@ class RequestParserTest {
     @Test
     void refusesUnknownGroupsThatNestTooDeeply() {
         var parser = new RequestParser(PutRequest.getDefaultInstance(), 1 << 20);
-        var nested = new MessageDeframer.Message(ByteString.fromHex("7b".repeat(100_000)), false);
+        var nested = ByteString.fromHex("7b".repeat(100_000));
 
         assertThatThrownBy(() -> parser.parse(nested, null))
                 .hasMessage("INTERNAL: Invalid protobuf byte sequence");

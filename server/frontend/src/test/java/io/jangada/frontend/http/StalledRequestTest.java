@@ -32,6 +32,8 @@ final class StalledRequestTest implements RequestBody.Listener {
             new MemoryAccount(100 << 20, "", client.eventLoop().ticker()::nanoTime);
     private final List<HttpExchange> exchanges = new ArrayList<>();
     private final List<Failure> failures = new ArrayList<>();
+    private boolean paused;
+    private boolean idle;
 
     @BeforeEach
     void startUpload() {
@@ -49,12 +51,18 @@ final class StalledRequestTest implements RequestBody.Listener {
     }
 
     @Override
-    public void onData(ByteBuf data) {
-        data.skipBytes(data.readableBytes());
+    public boolean onData(ByteBuf data) {
+        data.skipBytes(paused ? 0 : data.readableBytes());
+        return !paused;
     }
 
     @Override
-    public void onEnd() {}
+    public boolean mayBeSilent() {
+        return idle;
+    }
+
+    @Override
+    public void onEnd(boolean last) {}
 
     @Override
     public void onFailed(Failure failure) {
@@ -140,9 +148,11 @@ final class StalledRequestTest implements RequestBody.Listener {
     @Test
     void neitherAPausedRequestNorAnIdleStreamIsStalled() {
         makeAnotherCallWait();
-        body().pause();
+        paused = true;
+        send("x");
         sendFor(100, 0);
-        body().setIdle(true);
+        paused = false;
+        idle = true;
         body().resume();
         sendFor(100, 0);
         assertThat(failures).isEmpty();

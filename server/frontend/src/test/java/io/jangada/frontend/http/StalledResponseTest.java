@@ -95,7 +95,6 @@ final class StalledResponseTest {
                                 \r
                                 """);
                 exchange.upgradeToWebSocket("none", 1024, sockets::add);
-                exchange.body().resume();
                 yield sockets.getFirst()
                         .writeText(Unpooled.wrappedBuffer(new byte[LENGTH]), true, true);
             }

@@ -157,9 +157,8 @@ final class ClientRoutes {
             @Nullable RouteHandler console) {
         Map<String, RouteHandler> routes = new HashMap<>(healthEndpoints);
         if (settings.gatewayEnabled()) {
-            RouteHandler json = gateway.withWebSockets();
-            routes.put("/v3/*", json);
-            routes.put("/v3beta/*", json);
+            routes.put("/v3/*", gateway);
+            routes.put("/v3beta/*", gateway);
         }
         // The root has no content, but load balancers send OPTIONS to it as a health check.
         routes.put("/", (exchange, _) -> exchange.respond(HttpResponseStatus.NOT_FOUND));

@@ -66,7 +66,7 @@ public final class TestHttpServer {
     public static HttpServer start(
             List<ServiceMethod> methods, AdmissionController admission, MemoryAccount account) {
 
-        RouteHandler json = new JsonGateway(methods, MESSAGE_BYTES_MAX).withWebSockets();
+        RouteHandler json = new JsonGateway(methods, MESSAGE_BYTES_MAX);
         HttpHandler fallback =
                 exchange ->
                         json.handle(

@@ -23,10 +23,11 @@ public final class WebSocketFrameReader {
     private static final int MASK_BYTES = 4;
 
     public interface Listener {
-        /** Reads some of a message, or pauses. */
-        void onData(ByteBuf payload);
+        /** Reads some of a message, and is offered the rest again. */
+        void onPayload(ByteBuf payload);
 
-        void onMessageEnd();
+        /** Called with false at the end of each message, because another may follow. */
+        void onEnd(boolean last);
 
         void onPing(ByteBuf payload);
 
@@ -141,7 +142,7 @@ public final class WebSocketFrameReader {
         if (opcode() >= CLOSE) {
             controlPayload.writeBytes(payload);
         } else {
-            listener.onData(payload);
+            listener.onPayload(payload);
         }
         readBytes += payload.readerIndex();
         data.skipBytes(payload.readerIndex());
@@ -158,7 +159,7 @@ public final class WebSocketFrameReader {
             default -> {
                 insideMessage = !last;
                 if (last) {
-                    listener.onMessageEnd();
+                    listener.onEnd(false);
                 }
             }
         }

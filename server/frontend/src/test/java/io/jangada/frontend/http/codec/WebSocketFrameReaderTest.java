@@ -26,12 +26,12 @@ final class WebSocketFrameReaderTest implements WebSocketFrameReader.Listener {
 
     /** Takes less than it is offered, as a reader that pauses does. */
     @Override
-    public void onData(ByteBuf payload) {
+    public void onPayload(ByteBuf payload) {
         events.append(payload.readCharSequence(Math.min(3, payload.readableBytes()), UTF_8));
     }
 
     @Override
-    public void onMessageEnd() {
+    public void onEnd(boolean last) {
         events.append("<end>");
     }
 
