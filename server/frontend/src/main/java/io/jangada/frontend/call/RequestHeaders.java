@@ -37,8 +37,7 @@ public final class RequestHeaders {
      * the connection's table of headers, so use {@link #text} for a string.
      */
     public static @Nullable AsciiString value(Http2Headers headers, AsciiString name) {
-        // Netty's iterator begins with the newest value.
-        return headers.contains(name) ? AsciiString.of(headers.valueIterator(name).next()) : null;
+        return headers.contains(name) ? AsciiString.of(headers.getAll(name).getLast()) : null;
     }
 
     /** Returns a copy of {@link #value}. */

@@ -1,6 +1,5 @@
 package io.jangada.frontend.call;
 
-import java.util.function.Supplier;
 import com.google.protobuf.Message;
 
 import io.grpc.Status;
@@ -13,6 +12,8 @@ import io.jangada.frontend.memory.MemoryKind;
 import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.Supplier;
 
 /**
  * Reads the requests of a call, and delivers each when the call asks for one. A request waits for
@@ -48,7 +49,9 @@ public abstract class RequestReader<R> implements RequestBody.Listener, CallMemo
         this.singleRequest = call.method().hasSingleRequest();
     }
 
-    /** Reads some of {@code data}, or {@linkplain #reserveUpload waits}. Null until a request ends. */
+    /**
+     * Reads some of {@code data}, or {@linkplain #reserveUpload waits}. Null until a request ends.
+     */
     protected abstract @Nullable R read(ByteBuf data);
 
     /**
@@ -170,7 +173,8 @@ public abstract class RequestReader<R> implements RequestBody.Listener, CallMemo
             if (waiting) {
                 return;
             }
-            request = parse(unparsed, cost, RequestCost.elementsAffordable(memory, cost.elements()));
+            request =
+                    parse(unparsed, cost, RequestCost.elementsAffordable(memory, cost.elements()));
         } catch (StatusRuntimeException invalid) {
             abort(invalid.getStatus());
             return;

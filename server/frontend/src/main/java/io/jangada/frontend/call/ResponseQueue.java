@@ -22,7 +22,7 @@ final class ResponseQueue {
     private static final int READY_BYTES = 512;
 
     /** The memory that a waiting message takes besides its bytes. */
-    private static final int MESSAGE_OVERHEAD_BYTES = 256;
+    private static final long MESSAGE_OVERHEAD_BYTES = 256;
 
     private final ServiceCall call;
 

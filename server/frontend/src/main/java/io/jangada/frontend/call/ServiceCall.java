@@ -1,7 +1,5 @@
 package io.jangada.frontend.call;
 
-import java.util.function.Consumer;
-import java.util.concurrent.CompletableFuture;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -13,17 +11,19 @@ import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.node.internal.timing.Phase;
 import io.netty.buffer.ByteBuf;
+import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 
 import java.net.InetAddress;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import io.netty.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 

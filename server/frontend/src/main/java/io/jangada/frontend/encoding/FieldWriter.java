@@ -22,8 +22,10 @@ public abstract sealed class FieldWriter permits ProtobufFieldWriter, JsonFieldW
 
     public abstract void endMessage(Field field);
 
-    /** Follows the last field of the outermost message. */
-    void endFields() {}
+    /** Writes bytes before the first or after the last field of the outermost message. */
+    void writeFraming(byte[] literal) {
+        out.put(literal);
+    }
 
     /** Remembers the writer's state before a part that may have to be written again. */
     void mark() {}

@@ -104,8 +104,9 @@ public final class JsonFieldWriter extends FieldWriter {
     }
 
     @Override
-    void endFields() {
+    void writeFraming(byte[] literal) {
         closeArray();
+        out.put(literal);
     }
 
     private void closeArray() {

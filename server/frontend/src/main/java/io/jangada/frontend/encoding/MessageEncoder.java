@@ -18,30 +18,10 @@ public final class MessageEncoder {
     private static final long UNKNOWN_LENGTH = -1;
     private static final byte[] NO_BYTES = {};
 
-    /** What precedes or follows the message's fields. */
-    private static final class Framing implements MessagePart {
-        private final byte[] literal;
-
-        Framing(byte[] literal) {
-            this.literal = literal;
-        }
-
-        @Override
-        public long bytes() {
-            return literal.length;
-        }
-
-        @Override
-        public void writeTo(FieldWriter writer) {
-            writer.endFields();
-            writer.out.put(literal);
-        }
-    }
-
     private final FieldWriter writer;
     private final List<MessagePart> parts;
-    private final Framing before;
-    private final Framing after;
+    private final MessagePart before;
+    private final MessagePart after;
     private final long expectedBytes;
 
     private long writtenBytes;
@@ -65,9 +45,14 @@ public final class MessageEncoder {
             long expectedBytes) {
         this.writer = writer;
         this.parts = layout.parts;
-        this.before = new Framing(before);
-        this.after = new Framing(after);
+        this.before = framing(before);
+        this.after = framing(after);
         this.expectedBytes = expectedBytes;
+    }
+
+    /** Returns what precedes or follows the message's fields. */
+    private static MessagePart framing(byte[] literal) {
+        return new MessageLayout.Written(literal.length, fields -> fields.writeFraming(literal));
     }
 
     /** Returns the encoder of one uncompressed gRPC message. */
@@ -119,7 +104,7 @@ public final class MessageEncoder {
     public static byte[] toJson(String before, MessagePart message, String after) {
         FieldWriter counter = new JsonFieldWriter();
         message.writeTo(counter);
-        counter.endFields();
+        counter.writeFraming(NO_BYTES);
         long length = before.length() + "{}".length() + after.length() + counter.out.excessBytes();
         ByteBuffer text = ByteBuffer.allocate(Math.toIntExact(length));
         boolean _ = json(before, new MessageLayout().add(message), after).fill(text);

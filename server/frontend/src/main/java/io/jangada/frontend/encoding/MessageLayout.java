@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /**
@@ -23,51 +24,11 @@ public final class MessageLayout implements MessagePart {
         }
     }
 
-    private record NumberField(Field field, long value) implements MessagePart {
-        @Override
-        public long bytes() {
-            return field.sizeOfNumber(value);
-        }
-
+    /** A part that has no class of its own. */
+    record Written(long bytes, Consumer<FieldWriter> writing) implements MessagePart {
         @Override
         public void writeTo(FieldWriter out) {
-            out.writeNumber(field, value);
-        }
-    }
-
-    private record Fields(Message message) implements MessagePart {
-        @Override
-        public long bytes() {
-            return message.getSerializedSize();
-        }
-
-        @Override
-        public void writeTo(FieldWriter out) {
-            out.writeFields(message);
-        }
-    }
-
-    private record Begin(Field field, long contentBytes) implements MessagePart {
-        @Override
-        public long bytes() {
-            return field.sizeOfMessage(contentBytes) - contentBytes;
-        }
-
-        @Override
-        public void writeTo(FieldWriter out) {
-            out.beginMessage(field, contentBytes);
-        }
-    }
-
-    private record End(Field field) implements MessagePart {
-        @Override
-        public long bytes() {
-            return 0;
-        }
-
-        @Override
-        public void writeTo(FieldWriter out) {
-            out.endMessage(field);
+            writing.accept(out);
         }
     }
 
@@ -83,24 +44,27 @@ public final class MessageLayout implements MessagePart {
 
     /** See {@link FieldWriter#writeNumber}. */
     public MessageLayout addNumber(Field field, long value) {
-        return value == 0 ? this : add(new NumberField(field, value));
+        return value == 0
+                ? this
+                : add(new Written(field.sizeOfNumber(value), out -> out.writeNumber(field, value)));
     }
 
     /** See {@link FieldWriter#writeFields}. */
     public MessageLayout addFields(Message message) {
-        return add(new Fields(message));
+        return add(new Written(message.getSerializedSize(), out -> out.writeFields(message)));
     }
 
     /** Adds a nested message, whose fields are those that {@code content} adds to this layout. */
     public MessageLayout addMessage(Field field, Runnable content) {
-        End end = new End(field);
+        Written end = new Written(0, out -> out.endMessage(field));
         int start = parts.size();
         long bytesBefore = bytes;
         parts.add(end); // It keeps the place until the length is known.
         content.run();
-        Begin begin = new Begin(field, bytes - bytesBefore);
-        parts.set(start, begin);
-        bytes += begin.bytes();
+        long length = bytes - bytesBefore;
+        long beginBytes = field.sizeOfMessage(length) - length;
+        parts.set(start, new Written(beginBytes, out -> out.beginMessage(field, length)));
+        bytes += beginBytes;
         return add(end);
     }
 

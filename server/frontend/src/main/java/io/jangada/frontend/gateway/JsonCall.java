@@ -1,7 +1,7 @@
 package io.jangada.frontend.gateway;
 
 import static io.jangada.frontend.gateway.JsonRequestReader.WEBSOCKET;
-import io.jangada.frontend.http.RequestBody;
+
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.Status;
@@ -9,6 +9,7 @@ import io.jangada.frontend.admission.ResponseErrors;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.http.WebSocket;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.PieceWriter;
@@ -27,8 +28,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * A call whose messages are JSON. Over HTTP, a unary response is the whole body, each response of a
- * stream is one line and one chunk, and the first decides the status. Over a WebSocket, each request
- * and each response is one message.
+ * stream is one line and one chunk, and the first decides the status. Over a WebSocket, each
+ * request and each response is one message.
  */
 final class JsonCall extends ServiceCall {
     private static final Status OUT_OF_MEMORY =

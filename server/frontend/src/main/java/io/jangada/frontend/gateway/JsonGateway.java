@@ -1,32 +1,32 @@
 package io.jangada.frontend.gateway;
 
-import java.nio.charset.StandardCharsets;
-import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
-import io.netty.handler.codec.http.cookie.Cookie;
-import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.buffer.Unpooled;
-import io.jangada.frontend.http.WebSocket;
-import io.jangada.frontend.admission.RequestErrors;
 import io.grpc.Status;
+import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
-import io.jangada.frontend.http.RequestSource;
 import io.jangada.frontend.http.RequestTarget;
 import io.jangada.frontend.http.RouteHandler;
+import io.jangada.frontend.http.WebSocket;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.cookie.Cookie;
+import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * Serves the gRPC services as JSON at the paths of etcd's gateway, over HTTP and WebSocket. The content type is ignored, because {@code curl -d} declares a form.
+ * Serves the gRPC services as JSON at the paths of etcd's gateway, over HTTP and WebSocket. The
+ * content type is ignored, because {@code curl -d} declares a form.
  */
 public final class JsonGateway implements RouteHandler {
     private final Map<String, ServiceMethod> methods = new HashMap<>();

@@ -1,12 +1,14 @@
 package io.jangada.frontend.gateway;
 
-import java.io.IOException;
-import io.netty.buffer.Unpooled;
-import io.netty.buffer.ByteBuf;
-import io.jangada.frontend.encoding.MessagePart;
-import io.jangada.frontend.encoding.MessageEncoder;
-import io.jangada.frontend.encoding.JsonFieldWriter;
 import com.google.protobuf.Message;
+
+import io.jangada.frontend.encoding.JsonFieldWriter;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.MessagePart;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

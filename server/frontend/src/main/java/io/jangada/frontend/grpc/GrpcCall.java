@@ -1,13 +1,8 @@
 package io.jangada.frontend.grpc;
 
-import java.util.concurrent.CompletableFuture;
-import io.netty.util.concurrent.Future;
-import io.netty.buffer.Unpooled;
-import io.jangada.frontend.streaming.PieceWriter;
-import io.jangada.frontend.encoding.MessagePart;
 import static io.jangada.frontend.encoding.MessageEncoder.GRPC_PREFIX_BYTES;
+
 import io.grpc.Decompressor;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.frontend.admission.RequestErrors;
@@ -17,17 +12,23 @@ import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.http.Dismissal;
 import io.jangada.frontend.http.Http2Exchange;
 import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.streaming.PieceWriter;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A call over gRPC. It parses a short request straight from its frame, and writes a short response

@@ -2,7 +2,6 @@ package io.jangada.frontend.grpc;
 
 import io.grpc.Decompressor;
 import io.grpc.DecompressorRegistry;
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.admission.RequestErrors;
@@ -121,8 +120,7 @@ public final class GrpcHandler implements HttpHandler {
     }
 
     private static Http2Headers unimplemented(String message) {
-        return GrpcHeaders.trailersOnly(
-                Status.UNIMPLEMENTED.withDescription(message));
+        return GrpcHeaders.trailersOnly(Status.UNIMPLEMENTED.withDescription(message));
     }
 
     private static Http2Headers unknownCompression(String encoding) {

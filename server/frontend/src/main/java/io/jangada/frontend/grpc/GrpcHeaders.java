@@ -1,6 +1,5 @@
 package io.jangada.frontend.grpc;
 
-import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.frontend.admission.ResponseErrors;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -12,7 +11,6 @@ import io.netty.util.AsciiString;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
-import java.util.Objects;
 
 /** The HTTP/2 headers of gRPC's responses. */
 final class GrpcHeaders {

@@ -1,7 +1,7 @@
 package io.jangada.frontend.grpc;
 
-import io.jangada.frontend.call.RequestReader.Cost;
 import static io.jangada.frontend.encoding.MessageEncoder.GRPC_PREFIX_BYTES;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.Descriptor;
@@ -19,6 +19,7 @@ import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.frontend.admission.RequestCost;
 import io.jangada.frontend.admission.RequestErrors;
+import io.jangada.frontend.call.RequestReader.Cost;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.kv.RequestValidator;
 import io.netty.buffer.ByteBuf;

@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -27,9 +26,6 @@ import javax.net.ssl.SSLEngine;
 final class ClientConnection {
     /** How long after the start of a drain a request that was already sent may still arrive. */
     static final long DRAIN_MILLIS = 200;
-
-    /** An entry of a refused call's headers, without its text. */
-    private static final int HEADER_FIELD_BYTES = 64;
 
     /** The user events that the server fires in a connection's pipeline. */
     enum Event {
@@ -136,18 +132,11 @@ final class ClientConnection {
 
     /** Refuses a call and counts its heap, because it has no reservation. */
     void refuse(HttpExchange exchange) {
-        long bytes = heapBytesOf(exchange);
+        long bytes =
+                CallMemory.CALL_BYTES - CallMemory.INCLUDED_BYTES + exchange.headers().heapBytes();
         refusedBytes += bytes;
         exchange.whenEnded(() -> refusedBytes -= bytes);
         handler.refuse(exchange);
-    }
-
-    private static long heapBytesOf(HttpExchange refused) {
-        long bytes = CallMemory.CALL_BYTES - CallMemory.INCLUDED_BYTES;
-        for (Map.Entry<CharSequence, CharSequence> field : refused.headers()) {
-            bytes += HEADER_FIELD_BYTES + field.getKey().length() + field.getValue().length();
-        }
-        return bytes;
     }
 
     /** Returns the heap of the refused calls whose responses are unsent. */

@@ -1,5 +1,6 @@
 package io.jangada.frontend.http;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -16,7 +17,6 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.handler.codec.http.websocketx.WebSocketHandshakeException;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
@@ -48,7 +48,7 @@ final class Http1Exchange extends HttpExchange {
         var _ = output();
     }
 
-    private static Http2Headers convertHeaders(HttpRequest request) {
+    private static HeaderList convertHeaders(HttpRequest request) {
         String target = request.uri();
         String host = request.headers().get(HttpHeaderNames.HOST);
         if (!target.startsWith("/")) {
@@ -59,10 +59,10 @@ final class Http1Exchange extends HttpExchange {
                 request.headers().set(HttpHeaderNames.HOST, host);
             }
         }
-        Http2Headers headers =
-                new DefaultHttp2Headers(false).method(request.method().name()).path(target);
+        HeaderList headers = new HeaderList(/* validate= */ false);
+        headers.add(":method", request.method().name()).add(":path", target);
         if (host != null) {
-            headers.authority(host);
+            headers.add(":authority", host);
         }
         for (Map.Entry<String, String> header : request.headers()) {
             headers.add(header.getKey().toLowerCase(Locale.ROOT), header.getValue());

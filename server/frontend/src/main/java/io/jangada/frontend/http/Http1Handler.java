@@ -1,8 +1,8 @@
 package io.jangada.frontend.http;
 
-import io.netty.buffer.ByteBuf;
 import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.frontend.memory.MemoryKind;
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;

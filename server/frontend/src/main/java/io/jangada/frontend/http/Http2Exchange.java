@@ -1,5 +1,6 @@
 package io.jangada.frontend.http;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.frontend.http.codec.ResponseFormat;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeUnit;
 public final class Http2Exchange extends HttpExchange
         implements GenericFutureListener<Future<? super Void>> {
     private final Http2Handler http2;
-    private final ChannelHandlerContext context;
     private final Http2Stream stream;
 
     // Its place among the YoungExchanges, while it is young.
@@ -38,13 +38,11 @@ public final class Http2Exchange extends HttpExchange
 
     Http2Exchange(
             ClientConnection connection,
-            Http2Headers headers,
+            HeaderList headers,
             Http2Handler http2,
-            ChannelHandlerContext context,
             Http2Stream stream) {
         super(connection, headers);
         this.http2 = http2;
-        this.context = context;
         this.stream = stream;
     }
 
@@ -106,6 +104,7 @@ public final class Http2Exchange extends HttpExchange
 
     @Override
     Future<?> sendHeaders(Http2Headers response, boolean last) {
+        ChannelHandlerContext context = http2.context();
         // Netty resets a stream by itself after a protocol error.
         return stream.isResetSent()
                 ? context.newSucceededFuture()
@@ -156,11 +155,12 @@ public final class Http2Exchange extends HttpExchange
     @Override
     protected boolean waitsForConnection() {
         return hasLongResponse
-                && http2.slicer.hasProgress(context.executor().ticker().nanoTime())
+                && http2.slicer.hasProgress(eventLoop().ticker().nanoTime())
                 && http2.encoder().flowController().windowSize(stream) > 0;
     }
 
     private Future<?> sendSlice(ByteBuf slice, boolean last) {
+        ChannelHandlerContext context = http2.context();
         return http2.encoder()
                 .writeData(context, stream.id(), slice, 0, last, context.newPromise());
     }
@@ -203,7 +203,7 @@ public final class Http2Exchange extends HttpExchange
 
     @Override
     public void dismissClient(Dismissal how) {
-        http2.dismiss(context, how);
+        http2.dismiss(how);
     }
 
     @Override
@@ -218,8 +218,7 @@ public final class Http2Exchange extends HttpExchange
     }
 
     private void reset(Http2Error error) {
-        ChannelFuture _ =
-                http2.resetStream(context, stream.id(), error.code(), context.newPromise());
+        http2.reset(stream.id(), error);
         connection.scheduleFlush();
     }
 
@@ -237,7 +236,7 @@ public final class Http2Exchange extends HttpExchange
             http2.decoder().flowController().incrementWindowSize(stream, bytes);
             connection.scheduleFlush();
         } catch (Http2Exception overflow) {
-            http2.onError(context, false, overflow);
+            http2.onError(http2.context(), false, overflow);
         }
     }
 
@@ -248,7 +247,7 @@ public final class Http2Exchange extends HttpExchange
                 connection.scheduleFlush();
             }
         } catch (Http2Exception overdrawn) {
-            http2.onError(context, false, overdrawn);
+            http2.onError(http2.context(), false, overdrawn);
         }
     }
 }

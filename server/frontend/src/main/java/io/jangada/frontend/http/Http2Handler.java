@@ -2,6 +2,7 @@ package io.jangada.frontend.http;
 
 import io.jangada.frontend.http.codec.ConnectionLimits;
 import io.jangada.frontend.http.codec.FrameBatcher;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.frontend.http.codec.Http2Codec;
 import io.jangada.frontend.http.codec.Http2FrameScanner;
 import io.jangada.frontend.http.codec.MeteredHeadersDecoder;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -65,16 +67,13 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     /** The streams of the current read that were refused with a body, which needs a window. */
     private final List<Http2Stream> refusedStreams = new ArrayList<>();
 
+    private @Nullable ChannelHandlerContext ownContext;
     private long settingsAckNanos = System.nanoTime() - JUST_READY_NANOS;
     private boolean dismissalScheduled;
     private long receivedBytes;
 
-    private Http2Handler(
-            Http2Codec codec,
-            Http2Settings settings,
-            ClientConnection client,
-            ConnectionSteering steering) {
-        super(codec.decoder(), codec.encoder(), settings);
+    private Http2Handler(Http2Codec codec, ClientConnection client, ConnectionSteering steering) {
+        super(codec.decoder(), codec.encoder(), client.http2Settings);
         this.batcher = codec.batcher;
         this.headersDecoder = codec.headers;
         this.steering = steering;
@@ -93,7 +92,8 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     /** Returns the handlers of a new connection, in the order of the pipeline. */
     static List<ChannelHandler> newHandlers(ClientConnection client, HttpServer.Settings settings) {
-        Http2Handler http2 = create(client, settings);
+        Http2Codec codec = Http2Codec.forClientPort(settings.streamsMax());
+        Http2Handler http2 = new Http2Handler(codec, client, settings.steering());
         long idleMillis = settings.keepaliveInterval().toMillis();
         return idleMillis == 0
                 ? List.of(http2.batcher, http2)
@@ -110,12 +110,8 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                 .maxHeaderListSize(ConnectionLimits.HEADER_BYTES_MAX);
     }
 
-    private static Http2Handler create(ClientConnection client, HttpServer.Settings settings) {
-        return new Http2Handler(
-                Http2Codec.forClientPort(settings.streamsMax()),
-                client.http2Settings,
-                client,
-                settings.steering());
+    ChannelHandlerContext context() {
+        return Objects.requireNonNull(ownContext);
     }
 
     @Override
@@ -163,7 +159,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         super.channelRead(context, data);
         if (!refusedStreams.isEmpty() || !context.channel().isWritable()) {
             flush(context); // Before the next read, which a lagging client does not get.
-            resetUnsentRefusals(context);
+            resetUnsentRefusals();
         }
     }
 
@@ -206,18 +202,17 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     }
 
     /** A refused call has no memory in which to wait for a flow-control window. */
-    private void resetUnsentRefusals(ChannelHandlerContext context) {
+    private void resetUnsentRefusals() {
         for (Http2Stream stream : refusedStreams) {
             if (encoder().flowController().hasFlowControlled(stream)) {
-                refuseStream(context, stream.id());
+                reset(stream.id(), Http2Error.REFUSED_STREAM);
             }
         }
         refusedStreams.clear();
     }
 
-    private void refuseStream(ChannelHandlerContext context, int id) {
-        ChannelFuture _ =
-                resetStream(context, id, Http2Error.REFUSED_STREAM.code(), context.newPromise());
+    void reset(int streamId, Http2Error error) {
+        ChannelFuture _ = resetStream(context(), streamId, error.code(), context().newPromise());
     }
 
     private void sendLastGoAway(ChannelHandlerContext context, Http2Error reason) {
@@ -227,6 +222,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) throws Exception {
+        ownContext = context;
         super.handlerAdded(context);
         decoder()
                 .flowController()
@@ -268,20 +264,20 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     }
 
     /** See {@link HttpExchange#dismissClient}. */
-    void dismiss(ChannelHandlerContext context, Dismissal how) {
-        if (connection().goAwaySent() || !context.channel().isActive()) {
+    void dismiss(Dismissal how) {
+        if (connection().goAwaySent() || !client.channel.isActive()) {
             return;
         }
         if (how == Dismissal.BEFORE_RETRY && !dismissalScheduled) {
             dismissalScheduled = true;
-            client.runAfter(LATE_DISMISSAL_MILLIS, () -> dismiss(context, Dismissal.AT_ONCE));
+            client.runAfter(LATE_DISMISSAL_MILLIS, () -> dismiss(Dismissal.AT_ONCE));
             return;
         }
         if (how == Dismissal.FAILING_RECONNECT) {
             steering.failNextConnection(client.address, System.nanoTime());
         }
         gracefulShutdownTimeoutMillis(-1); // A backup or a watch on this connection goes on.
-        drain(context, DISMISS_MILLIS);
+        drain(context(), DISMISS_MILLIS);
     }
 
     boolean hasJustBecomeReady() {
@@ -366,10 +362,11 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
             Http2Exchange exchange = stream.getProperty(exchangeKey);
             if (exchange == null) {
                 if (!client.entry.tryBeginCall()) {
-                    refuseStream(context, id);
+                    reset(id, Http2Error.REFUSED_STREAM);
                     return;
                 }
-                exchange = new Http2Exchange(client, headers, Http2Handler.this, context, stream);
+                exchange =
+                        new Http2Exchange(client, (HeaderList) headers, Http2Handler.this, stream);
                 stream.setProperty(exchangeKey, exchange);
                 long refusedBefore = client.refusedBytes();
                 client.youngExchanges.add(exchange);

@@ -1,5 +1,6 @@
 package io.jangada.frontend.http;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.CallSlot;
 import io.netty.buffer.ByteBuf;
@@ -10,7 +11,6 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.EmptyHttp2Headers;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AsciiString;
@@ -41,7 +41,7 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     /** See {@link #isYoung}. */
     public static final long YOUNG_MILLIS_MAX = 200;
 
-    private static final int HEADER_ENTRY_BYTES = 96;
+    private static final HeaderList NO_HEADERS = new HeaderList(false);
 
     private record EndAction(Runnable action, @Nullable EndAction earlier) {}
 
@@ -52,9 +52,9 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     @Nullable ExchangeListener call;
     boolean upgraded;
 
-    private Http2Headers headers;
+    private HeaderList headers;
     private final String target;
-    private final boolean head;
+
     // Written under this object's lock.
     private volatile boolean ended;
     private volatile int queuedTasks;
@@ -64,24 +64,12 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     /** Whether the response was finished or abandoned, so that nothing more is written. */
     private boolean responseClosed;
 
-    HttpExchange(ClientConnection connection, Http2Headers headers) {
+    HttpExchange(ClientConnection connection, HeaderList headers) {
         super(connection.memory, connection.channel.eventLoop());
         this.connection = connection;
         this.eventLoop = connection.channel.eventLoop();
         this.headers = headers;
         this.target = String.valueOf(headers.path());
-        this.head = AsciiString.contentEquals("HEAD", headers.method());
-    }
-
-    /** A header is kept as it has arrived, and a call may keep a copy. */
-    private static long heapBytesOf(Http2Headers headers) {
-        long bytes = 0;
-        for (Map.Entry<CharSequence, CharSequence> header : headers) {
-            bytes +=
-                    HEADER_ENTRY_BYTES
-                            + 2L * (header.getKey().length() + header.getValue().length());
-        }
-        return bytes;
     }
 
     @Override
@@ -95,13 +83,13 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     }
 
     /** Returns the request's headers, whose names are in lower case. */
-    public final Http2Headers headers() {
+    public final HeaderList headers() {
         return headers;
     }
 
     /** Frees the request's headers. Only {@link #target} stays. */
     public final void dropHeaders() {
-        headers = EmptyHttp2Headers.INSTANCE;
+        headers = NO_HEADERS;
     }
 
     /** Returns the first value of a header, by its name in lower case. */
@@ -298,7 +286,11 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
         extraResponseHeaders = null;
         Future<?> written = sendHeaders(extra == null ? response : extra.add(response), last);
         if (last) {
-            output().track(written, response.size() > 1 ? heapBytesOf(response) : 0);
+            long bytes = 0;
+            for (Map.Entry<CharSequence, CharSequence> field : response) {
+                bytes += HeaderList.heapBytesOf(field.getKey(), field.getValue());
+            }
+            output().track(written, bytes);
         }
         afterWrite(written, last);
     }
@@ -333,7 +325,7 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     }
 
     final boolean isHead() {
-        return head;
+        return AsciiString.contentEquals("HEAD", headers.method());
     }
 
     final boolean isResponseClosed() {
@@ -423,7 +415,7 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
 
     final void start() {
         try {
-            if (tryTakeSlot(heapBytesOf(headers))) {
+            if (tryTakeSlot(headers.heapBytes())) {
                 connection.handle(this);
             } else {
                 markShed();

@@ -6,9 +6,9 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.FullHttpRequest;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
@@ -114,7 +114,8 @@ public final class WebSocket implements RequestBody.Listener, WebSocketFrameRead
 
     @Override
     public boolean mayBeSilent() {
-        return awaitingPong || (!frames.isInsideFrame() && (reader == null || reader.mayBeSilent()));
+        return awaitingPong
+                || (!frames.isInsideFrame() && (reader == null || reader.mayBeSilent()));
     }
 
     @Override

@@ -110,7 +110,7 @@ final class ServiceCallTest {
                 serve(
                         ServiceMethod.of(KVGrpc.getRangeMethod(), (_, _) -> {}),
                         call -> {
-                            call.headers().set(RequestHeaders.TIMEOUT, timeout);
+                            call.headers().add(RequestHeaders.TIMEOUT, timeout);
                             call.startDeadline();
                             call.serve();
                         });

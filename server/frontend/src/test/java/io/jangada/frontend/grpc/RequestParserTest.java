@@ -25,8 +25,7 @@ class RequestParserTest {
     private static final int UNKNOWN_FIELDS = 1000;
 
     /** Field 15, a varint, is unknown to every request of this test. */
-    private static final ByteString UNKNOWN =
-            ByteString.fromHex("7801".repeat(UNKNOWN_FIELDS));
+    private static final ByteString UNKNOWN = ByteString.fromHex("7801".repeat(UNKNOWN_FIELDS));
 
     private static List<Message> flatAndNested() {
         return List.of(

@@ -1,19 +1,17 @@
 package io.jangada.frontend.http;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.AfterEach;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static io.jangada.frontend.http.TestConnection.int32;
-import java.util.Random;
-import io.jangada.api.etcdserverpb.WatchCreateRequest;
-import com.google.protobuf.ByteString;
 import static io.jangada.frontend.http.TestConnection.PREFACE;
 import static io.jangada.frontend.http.TestConnection.frame;
+import static io.jangada.frontend.http.TestConnection.int32;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import com.google.protobuf.ByteString;
+
 import io.grpc.stub.StreamObserver;
+import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.frontend.admission.AdmissionController;
@@ -24,11 +22,15 @@ import io.jangada.testing.frontend.TestHttpServer;
 import io.netty.handler.codec.http2.Http2Flags;
 import io.netty.handler.codec.http2.Http2FrameTypes;
 
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 
 /** Requests of one gRPC stream, in frames that end anywhere. */
 final class PipelinedRequestsTest implements StreamObserver<WatchRequest> {
@@ -43,7 +45,8 @@ final class PipelinedRequestsTest implements StreamObserver<WatchRequest> {
     private TestConnection openStream() {
         ServiceMethod watch = ServiceMethod.ofStream(WatchGrpc.getWatchMethod(), _ -> this);
         var handler =
-                new GrpcHandler(List.of(watch), BYTES_MAX, new AdmissionController(() -> false), _ -> {});
+                new GrpcHandler(
+                        List.of(watch), BYTES_MAX, new AdmissionController(() -> false), _ -> {});
         var settings = new HttpServer.Settings(2, 100, Duration.ZERO, ConnectionSteering.NONE);
         var connections = new ConnectionTable(TestHttpServer.newAccount());
         var opened =
@@ -85,7 +88,8 @@ final class PipelinedRequestsTest implements StreamObserver<WatchRequest> {
         StringBuilder body = new StringBuilder(EMPTY_MESSAGE);
         sent.add(WatchRequest.getDefaultInstance());
         int overhead = 8;
-        for (int size : new int[] {1, 300, 0, frameBytesMax < 10 ? 3000 : BYTES_MAX - overhead, 0}) {
+        for (int size :
+                new int[] {1, 300, 0, frameBytesMax < 10 ? 3000 : BYTES_MAX - overhead, 0}) {
             byte[] key = new byte[size];
             random.nextBytes(key);
             var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFrom(key));

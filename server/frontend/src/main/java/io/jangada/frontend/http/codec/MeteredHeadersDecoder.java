@@ -52,6 +52,11 @@ public final class MeteredHeadersDecoder extends DefaultHttp2HeadersDecoder {
     @Override
     public void maxHeaderTableSize(long acknowledged) {}
 
+    @Override
+    protected HeaderList newHeaders() {
+        return new HeaderList(/* validate= */ true);
+    }
+
     public long tableHeapBytes() {
         return tableHeapBytes;
     }

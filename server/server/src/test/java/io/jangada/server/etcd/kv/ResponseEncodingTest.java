@@ -99,7 +99,9 @@ final class ResponseEncodingTest {
 
         assertThat(MessageEncoder.toProtobuf(layout)).isEqualTo(protobuf);
         assertThat(inPieces(MessageEncoder.grpc(layout))).isEqualTo(framed.array());
-        assertThat(MessageEncoder.toJson("", layout, "")).asString(StandardCharsets.UTF_8).isEqualTo(json);
+        assertThat(MessageEncoder.toJson("", layout, ""))
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo(json);
         assertThat(inPieces(MessageEncoder.json("<", layout, ">")))
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo('<' + json + '>');
