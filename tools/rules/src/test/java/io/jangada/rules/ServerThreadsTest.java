@@ -34,7 +34,6 @@ final class ServerThreadsTest {
                         "server.legacy.LegacyHeap",
                         "server.member.MemberSupervisor",
                         "server.member.OutOfMemoryGuard",
-                        "frontend.memory.JvmRestart",
                         "server.systemd.SystemdNotifier",
                         "server.warmup.WarmUp",
                         // Other commands.

@@ -15,9 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 /**
@@ -32,16 +29,13 @@ public final class JvmRestart {
 
     private static final int FD_CLOEXEC = 1;
 
-    private static final int CLOSE_RANGE_UNSHARE = 2;
-    private static final int CLOSE_RANGE_CLOEXEC = 4;
-
     private static final int STANDARD_STREAMS = 3;
 
     private JvmRestart() {}
 
     /**
      * Does not return, unless it throws. The JVM must have been started with {@link
-     * HeapSizing#options}.
+     * HeapSizing#options}, and no other thread may be opening a port or locking a file.
      */
     public static void withBudget(long budgetBytes) throws IOException {
         Path procfs = Path.of("/proc/self/cmdline");
@@ -56,6 +50,8 @@ public final class JvmRestart {
                 argv.setAtIndex(ADDRESS, i, arena.allocateFrom(command.get(i), charset));
             }
             exec(argv, Path.of(hasProcfs ? "/proc/self/fd" : "/dev/fd"));
+        } catch (Throwable failed) { // Method handles declare Throwable.
+            throw new IOException(failed);
         }
         throw new IOException(command.getFirst() + " cannot be executed");
     }
@@ -94,66 +90,25 @@ public final class JvmRestart {
         throw new IOException("the JVM's command line does not have the launcher's heap options");
     }
 
-    /**
-     * Returns only if the system call fails. It runs on a thread of its own, which gets a private
-     * table of descriptors.
-     */
-    private static void exec(MemorySegment argv, Path descriptors) throws IOException {
+    /** Returns only if the system call fails. */
+    private static void exec(MemorySegment argv, Path descriptors) throws Throwable {
         Linker linker = Linker.nativeLinker();
         MethodHandle execv =
                 linker.downcallHandle(
                         linker.defaultLookup().findOrThrow("execv"),
                         FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
-        CompletableFuture<Void> returned = new CompletableFuture<>();
-        Runnable replace =
-                () -> {
-                    try {
-                        StopSignalFence fence = new StopSignalFence(linker);
-                        try {
-                            fence.enter();
-                            markCloseOnExec(linker, descriptors);
-                            int _ = (int) execv.invokeExact(argv.getAtIndex(ADDRESS, 0), argv);
-                        } finally {
-                            fence.leave();
-                        }
-                        returned.complete(null);
-                    } catch (Throwable thrown) {
-                        returned.completeExceptionally(thrown);
-                    }
-                };
-        Thread.ofPlatform().name("jangada-exec").start(replace);
+        StopSignalFence fence = new StopSignalFence(linker);
         try {
-            returned.join();
-        } catch (CompletionException failed) {
-            throw new IOException(failed.getCause());
+            fence.enter();
+            markCloseOnExec(linker, descriptors);
+            int _ = (int) execv.invokeExact(argv.getAtIndex(ADDRESS, 0), argv);
+        } finally {
+            fence.leave();
         }
     }
 
-    /** The new JVM would otherwise inherit the ports and the data directory. */
+    /** The new JVM would otherwise inherit the open jars. */
     private static void markCloseOnExec(Linker linker, Path descriptors) throws Throwable {
-        if (!markAllCloseOnExec(linker)) {
-            markEachCloseOnExec(linker, descriptors);
-        }
-    }
-
-    /**
-     * Also keeps out what other threads open until the exec. Returns false before Linux 5.11 or
-     * glibc 2.34, and on other systems.
-     */
-    private static boolean markAllCloseOnExec(Linker linker) throws Throwable {
-        Optional<MemorySegment> function = linker.defaultLookup().find("close_range");
-        if (function.isEmpty() || !"Linux".equals(System.getProperty("os.name"))) {
-            return false;
-        }
-        MethodHandle closeRange =
-                linker.downcallHandle(
-                        function.get(),
-                        FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
-        int flags = CLOSE_RANGE_UNSHARE | CLOSE_RANGE_CLOEXEC;
-        return (int) closeRange.invokeExact(STANDARD_STREAMS, Integer.MAX_VALUE, flags) == 0;
-    }
-
-    private static void markEachCloseOnExec(Linker linker, Path descriptors) throws Throwable {
         MethodHandle fcntl =
                 linker.downcallHandle(
                         linker.defaultLookup().findOrThrow("fcntl"),

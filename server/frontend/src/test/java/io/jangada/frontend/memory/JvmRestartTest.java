@@ -10,14 +10,11 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
@@ -28,8 +25,7 @@ class JvmRestartTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void newJvmInheritsNoFileThatAnotherThreadOpensMeanwhile(@TempDir Path folder)
-            throws Exception {
+    void newJvmInheritsNoOpenFile(@TempDir Path folder) throws Exception {
         assertThat(output(Restarting.class, Files.createFile(folder.resolve("opened")).toString()))
                 .endsWith("inherited 0\n");
     }
@@ -87,7 +83,7 @@ class JvmRestartTest {
 
         private static void awaitBlockedExec() {
             while (Thread.getAllStackTraces().entrySet().stream()
-                    .filter(thread -> thread.getKey().getName().equals("jangada-exec"))
+                    .filter(thread -> thread.getKey().getName().equals("main"))
                     .flatMap(thread -> Stream.of(thread.getValue()))
                     .noneMatch(frame -> frame.getMethodName().equals("join"))) {
                 LockSupport.parkNanos(10_000_000);
@@ -103,7 +99,7 @@ class JvmRestartTest {
         }
     }
 
-    /** Restarts while a thread keeps opening a file, and then counts that file's descriptors. */
+    /** Restarts while a file is open, and then counts that file's descriptors. */
     @SuppressWarnings("SystemOut")
     static final class Restarting {
         private Restarting() {}
@@ -111,28 +107,12 @@ class JvmRestartTest {
         public static void main(String[] arguments) throws Exception {
             Path file = Path.of(arguments[0]).toRealPath();
             if (HeapSizing.derivedHeapBytes() == FIRST_HEAP_BYTES) {
-                CountDownLatch opening = new CountDownLatch(1);
-                Thread.ofPlatform().daemon().start(() -> keepOpening(file, opening));
-                opening.await();
-                JvmRestart.withBudget(SECOND_BUDGET_BYTES);
+                try (FileChannel _ = FileChannel.open(file)) {
+                    JvmRestart.withBudget(SECOND_BUDGET_BYTES);
+                }
             }
             try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
                 System.out.println("inherited " + open.filter(fd -> isOf(fd, file)).count());
-            }
-        }
-
-        private static void keepOpening(Path file, CountDownLatch opening) {
-            ArrayDeque<FileChannel> open = new ArrayDeque<>();
-            try {
-                while (true) {
-                    open.add(FileChannel.open(file));
-                    if (open.size() > 8) {
-                        open.remove().close();
-                        opening.countDown();
-                    }
-                }
-            } catch (IOException failure) {
-                throw new UncheckedIOException(failure);
             }
         }
 
