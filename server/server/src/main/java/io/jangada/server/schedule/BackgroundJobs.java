@@ -2,8 +2,8 @@ package io.jangada.server.schedule;
 
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.thread.AgentRunner;
-import io.jangada.node.internal.thread.Place;
 import io.jangada.node.internal.thread.Placement;
+import io.jangada.node.internal.thread.Pool;
 import io.jangada.node.internal.thread.Scheduler;
 import io.jangada.node.internal.thread.WakeSignal;
 
@@ -33,13 +33,14 @@ public final class BackgroundJobs implements AutoCloseable {
 
     private static final Placement PLACEMENT =
             Placement.of(
-                    Place.Pool.cached("jangada-background-", BLOCKING_THREADS_MAX),
-                    new Place.WithTimers(),
-                    "jangada-timers");
+                    Pool.cached("jangada-background-", BLOCKING_THREADS_MAX), "jangada-timers");
 
     private final Scheduler scheduler = new Scheduler(PLACEMENT);
     private final AgentRunner runner =
-            scheduler.newRunner("server", (what, cause) -> LOG.log(Level.ERROR, what, cause), null);
+            scheduler.newRunner(
+                    "server",
+                    (what, cause) -> LOG.log(Level.ERROR, what, cause),
+                    scheduler.timerLoop());
 
     /** The jobs that have to be closed. Guarded by this. */
     private final List<Job> closeable = new ArrayList<>();

@@ -7,9 +7,10 @@ import org.jspecify.annotations.Nullable;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -17,7 +18,8 @@ import java.util.stream.Stream;
 final class AgentGroup implements AgentRunner {
     private final String memberId;
     private final BiConsumer<String, Throwable> onFailure;
-    private final Function<PlacedAgent.Spec, PlacedAgent> placer;
+    private final Scheduler scheduler;
+    private final @Nullable ScheduledExecutorService loop;
 
     /** The agents with their own tasks on an event loop. They stop before the others. */
     private final List<EventLoopAgent> onLoop = new CopyOnWriteArrayList<>();
@@ -31,10 +33,12 @@ final class AgentGroup implements AgentRunner {
     AgentGroup(
             String memberId,
             BiConsumer<String, Throwable> onFailure,
-            Function<PlacedAgent.Spec, PlacedAgent> placer) {
+            Scheduler scheduler,
+            @Nullable ScheduledExecutorService loop) {
         this.memberId = memberId;
         this.onFailure = onFailure;
-        this.placer = placer;
+        this.scheduler = scheduler;
+        this.loop = loop;
     }
 
     @Override
@@ -49,23 +53,12 @@ final class AgentGroup implements AgentRunner {
     }
 
     private void add(
-            String agentName,
-            Agent agent,
-            WakeSignal signal,
-            long idleNanosMax,
-            boolean nonBlocking) {
-        String threadName = Threads.name(agentName, memberId);
+            String name, Agent agent, WakeSignal signal, long idleNanosMax, boolean nonBlocking) {
+        String threadName = Threads.name(name, memberId);
+        Consumer<Throwable> report = cause -> report(threadName, cause);
+        var spec = new PlacedAgent.Spec(name, agent, signal, idleNanosMax, nonBlocking, report);
         PlacedAgent placed =
-                placer.apply(
-                        new PlacedAgent.Spec(
-                                agentName,
-                                threadName,
-                                agent,
-                                signal,
-                                idleNanosMax,
-                                nonBlocking,
-                                cause -> report(threadName, cause),
-                                failureSignal));
+                scheduler.place(spec, threadName, nonBlocking ? loop : null, failureSignal);
         if (placed instanceof EventLoopAgent own) {
             onLoop.add(own);
         } else {
@@ -108,11 +101,11 @@ final class AgentGroup implements AgentRunner {
     @Override
     public Supplier<List<StackTraceElement>> stackOf(String agentName) {
         PlacedAgent agent =
-                agents().filter(each -> each.spec().name().equals(agentName))
+                agents().filter(each -> each.spec.name().equals(agentName))
                         .findFirst()
                         .orElseThrow();
         return () -> {
-            Thread thread = agent.occupiedThread();
+            Thread thread = agent.turning;
             return thread == null ? List.of() : List.of(thread.getStackTrace());
         };
     }
@@ -124,7 +117,7 @@ final class AgentGroup implements AgentRunner {
     }
 
     private static void stop(List<? extends PlacedAgent> agents, Thread waiting) {
-        agents.forEach(PlacedAgent::startNoMoreTurns);
+        agents.forEach(agent -> agent.stopped = true);
         agents.forEach(agent -> agent.awaitTurn(waiting));
     }
 
@@ -139,7 +132,7 @@ final class AgentGroup implements AgentRunner {
     @Override
     public TimeoutException describeStuck() {
         for (PlacedAgent agent : agents().toList()) {
-            Thread thread = agent.occupiedThread();
+            Thread thread = agent.turning;
             if (thread != null && !thread.equals(Thread.currentThread())) {
                 return Threads.describeStuck(thread);
             }

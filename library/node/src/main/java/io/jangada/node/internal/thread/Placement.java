@@ -1,42 +1,39 @@
 package io.jangada.node.internal.thread;
 
-import io.jangada.node.internal.thread.Place.Pool;
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * The policy of a {@link Scheduler}: where each agent runs.
  *
- * @param byName the places of the agents that may block
- * @param blocking the place of the other agents that may block
- * @param nonBlocking the place of the agents that never block, if their member has no event loop.
- *     On a loop, an agent that would have its own thread gets its own tasks, and the others share
- *     passes
+ * @param byName the pools of the agents that may block
+ * @param blocking the pool of the other agents that may block, or null for a thread each
+ * @param nonBlocking the pool of the agents that never block, or null for a thread each. If their
+ *     member has an event loop, they run there: in shared passes, or with null in their own tasks
  * @param wokenAfterPass the pools whose threads are woken only at the end of such a pass
  * @param timerThreadName the name of the thread that times the agents on shared threads
  */
 public record Placement(
         Map<String, Pool> byName,
-        Place blocking,
-        Place nonBlocking,
+        @Nullable Pool blocking,
+        @Nullable Pool nonBlocking,
         List<Pool> wokenAfterPass,
         String timerThreadName) {
     /** How many workers of a pool may be stuck in the application's code without slowing it. */
     public static final int STUCK_WORKERS_MAX = 256;
 
     /** Gives each agent its own thread, or its own tasks on the event loop. */
-    public static final Placement DEDICATED =
-            of(new Place.OwnThread(), new Place.OwnThread(), "jangada-timer");
+    public static final Placement DEDICATED = of(null, "jangada-timer");
 
     private static final int APPLY_THREADS_MAX = 8;
     private static final int DISK_THREADS = 4;
     private static final int SNAPSHOT_THREADS = 2;
 
-    /** Places agents only by whether they may block. */
-    public static Placement of(Place blocking, Place nonBlocking, String timerThreadName) {
-        return new Placement(Map.of(), blocking, nonBlocking, List.of(), timerThreadName);
+    /** Like {@link #DEDICATED}, but the agents that may block share a pool. */
+    public static Placement of(@Nullable Pool blocking, String timerThreadName) {
+        return new Placement(Map.of(), blocking, null, List.of(), timerThreadName);
     }
 
     /**
@@ -71,16 +68,7 @@ public record Placement(
         return Pool.fixed(Threads.name(role, host), threads, replacementsMax);
     }
 
-    Place placeOf(PlacedAgent.Spec agent) {
-        Place named = byName.get(agent.name());
-        return agent.nonBlocking() ? nonBlocking : named == null ? blocking : named;
-    }
-
-    List<Pool> pools() {
-        return Stream.concat(byName.values().stream(), Stream.of(blocking, nonBlocking))
-                .filter(Pool.class::isInstance)
-                .map(Pool.class::cast)
-                .distinct()
-                .toList();
+    @Nullable Pool poolOf(PlacedAgent.Spec agent) {
+        return agent.nonBlocking() ? nonBlocking : byName.getOrDefault(agent.name(), blocking);
     }
 }

@@ -2,11 +2,28 @@ package io.jangada.node.internal.thread;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * The jobs that wait for a thread, oldest first. It links the jobs themselves, so that a wake-up
  * needs no memory. The lock of this object guards it; a subclass provides the threads.
  */
 abstract class RunQueue {
+    /** The turn of an agent, or a task of an executor. Its queue guards the fields. */
+    static final class Job {
+        private final BooleanSupplier work;
+
+        long queuedNanos;
+        private @Nullable Job next;
+
+        Job(BooleanSupplier work) {
+            this.work = work;
+}
+
+/** Never throws, and returns whether the caller must queue the job again. */
+ boolean run() { return work.getAsBoolean(); }
+    }
+
     private @Nullable Job head;
     private @Nullable Job tail;
     private int size;

@@ -2,17 +2,14 @@ package io.jangada.node.internal.thread;
 
 import io.jangada.node.internal.budget.HostBudget;
 import io.jangada.node.internal.budget.TimerLoad;
-import io.jangada.node.internal.thread.Place.Pool;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.BiConsumer;
 
 /**
@@ -22,11 +19,10 @@ import java.util.function.BiConsumer;
 public final class Scheduler implements AgentScheduler, AutoCloseable {
     private final Placement placement;
     private final @Nullable HostBudget budget;
-    private final TimerThread timerThread;
+    private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+    private final ScheduledThreadPoolExecutor timers;
     private final Map<Pool, WorkerPool> pools = new ConcurrentHashMap<>();
     private final Map<ScheduledExecutorService, EventLoopQueue> loops = new ConcurrentHashMap<>();
-    private final List<WorkerPool> executors = new CopyOnWriteArrayList<>();
-    private volatile boolean closed;
 
     /** Creates a scheduler whose members share at most threads. */
     public Scheduler(Placement placement) {
@@ -39,15 +35,7 @@ public final class Scheduler implements AgentScheduler, AutoCloseable {
     public Scheduler(Placement placement, @Nullable HostBudget budget) {
         this.placement = placement;
         this.budget = budget;
-        this.timerThread =
-                new TimerThread(
-                        placement.timerThreadName(),
-                        () -> executors.stream().anyMatch(WorkerPool::hasQueuedJobs));
-        placement.pools().forEach(pool -> pools.put(pool, newPool(pool)));
-    }
-
-    private WorkerPool newPool(Pool pool) {
-        return new WorkerPool(pool, timerThread.timers());
+        this.timers = Threads.newTimers(placement.timerThreadName(), classLoader);
     }
 
     @Override
@@ -66,33 +54,36 @@ public final class Scheduler implements AgentScheduler, AutoCloseable {
             String memberId,
             BiConsumer<String, Throwable> onFailure,
             @Nullable ScheduledExecutorService loop) {
-        if (closed) {
+        if (timers.isShutdown()) {
             throw new IllegalStateException("cannot start " + memberId + ": its host is closed");
         }
-        return new AgentGroup(memberId, onFailure, agent -> place(agent, loop));
+        return new AgentGroup(memberId, onFailure, this, loop);
     }
 
-    private PlacedAgent place(PlacedAgent.Spec agent, @Nullable ScheduledExecutorService loop) {
-        Place place = placement.placeOf(agent);
-        if (agent.nonBlocking() && loop != null) {
-            return place instanceof Place.OwnThread
-                    ? new EventLoopAgent(agent, loop)
-                    : queue(agent, loops.computeIfAbsent(loop, this::newLoopQueue));
+    /** The thread of the timers, which can be the event loop of agents that never block. */
+    public ScheduledExecutorService timerLoop() {
+        return timers;
+    }
+
+    PlacedAgent place(
+            PlacedAgent.Spec agent,
+            String threadName,
+            @Nullable ScheduledExecutorService loop,
+            Runnable failureSignal) {
+        Pool pool = placement.poolOf(agent);
+        if (pool == null) {
+            return loop == null
+                    ? new ThreadAgent(agent, threadName)
+                    : new EventLoopAgent(agent, loop, failureSignal);
         }
-        return switch (place) {
-            case Place.OwnThread ignored -> new ThreadAgent(agent);
-            case Place.WithTimers ignored -> queue(agent, timerThread);
-            case Pool pool -> queue(agent, workersOf(pool));
-        };
-    }
-
-    private QueuedAgent queue(PlacedAgent.Spec agent, RunQueue queue) {
-        timerThread.start();
-        return new QueuedAgent(agent, queue, timerThread.timers());
+        RunQueue queue =
+                loop == null ? workersOf(pool) : loops.computeIfAbsent(loop, this::newLoopQueue);
+        return new QueuedAgent(agent, queue, timers);
     }
 
     private WorkerPool workersOf(Pool pool) {
-        return Objects.requireNonNull(pools.get(pool));
+        timers.prestartCoreThread(); // When a worker is stuck, no thread may be left for it.
+        return pools.computeIfAbsent(pool, _ -> new WorkerPool(pool, timers, classLoader));
     }
 
     private EventLoopQueue newLoopQueue(ScheduledExecutorService loop) {
@@ -104,23 +95,17 @@ public final class Scheduler implements AgentScheduler, AutoCloseable {
     }
 
     /**
-     * Returns an executor with a pool of its own. It rejects nothing, so its callers bound the
-     * queue. After {@link #close} it finishes the queued tasks, and gives each later one a virtual
-     * thread.
+     * Returns an executor on the threads of {@code pool}. It rejects nothing, so its callers bound
+     * the queue. After {@link #close}, each queued or later task gets a virtual thread.
      */
     public Executor newExecutor(Pool pool) {
-        timerThread.start();
-        WorkerPool workers = newPool(pool);
-        executors.add(workers);
-        return workers::execute;
+        return workersOf(pool)::execute;
     }
 
     /** Ends the shared threads, without waiting for those at work. Stop the runners first. */
     @Override
     public void close() {
-        closed = true;
-        executors.forEach(WorkerPool::drain);
-        timerThread.close();
+        timers.shutdown();
         pools.values().forEach(WorkerPool::close);
     }
 }

@@ -1,86 +1,65 @@
 package io.jangada.node.internal.thread;
 
-import io.jangada.node.internal.runtime.Agent;
-
-import org.jspecify.annotations.Nullable;
-
 import java.util.concurrent.locks.LockSupport;
 
-/** An agent on its own daemon thread, which ends when the agent throws. */
-final class ThreadAgent implements PlacedAgent {
-    private static final long REPORT_RETRY_NANOS = 10_000_000;
-
-    private final Spec spec;
+/** An agent on its own daemon thread, which parks between turns. */
+final class ThreadAgent extends PlacedAgent {
     private final Thread thread;
-    private volatile boolean stopped;
 
-    ThreadAgent(Spec spec) {
-        this.spec = spec;
-        this.thread = Threads.newOwn(spec.threadName(), this::run);
-        thread.setUncaughtExceptionHandler((dead, cause) -> report(cause));
+    /** Owned by the thread. */
+    private long idleNanos;
+
+    ThreadAgent(Spec spec, String threadName) {
+        super(spec);
+        this.thread = Threads.newOwn(threadName, this::run);
     }
 
     @Override
-    public Spec spec() {
-        return spec;
-    }
-
-    @Override
-    public void start() {
+    void start() {
         thread.start();
     }
 
-    private void run() {
-        Agent agent = spec.agent();
+    @Override
+    void wake() {
+        LockSupport.unpark(thread);
+    }
 
+    @SuppressWarnings("ThreadPriorityCheck") // The yield only saves time.
+    private void run() {
         boolean worked = false;
         while (!stopped) {
-            // The embedder's code may have set the flag, and parking would then return at once.
-            Thread.interrupted();
-            if (agent.doWork()) {
+            if (runTurn()) {
                 worked = true;
                 continue;
             }
-            long nanos = agent.patience(spec.idleNanosMax());
-            if (worked) { // An agent that only a timer has woken expects no producer.
-                worked = false;
-                spec.signal().yieldUnlessRaised();
+            // With all cores busy, a producer often queues more work meanwhile, which saves a park.
+            if (worked && !spec.signal().isRaised()) {
+                Thread.yield();
             }
-            spec.signal().await(nanos);
+            worked = false;
+            if (spec.signal().arm(wake) && !stopped) {
+                LockSupport.parkNanos(this, idleNanos);
+                Thread.interrupted(); // The application may have kept this thread.
+            }
         }
     }
 
-    /**
-     * The report needs memory, and the thread may have died for lack of it. The JVM ignores what
-     * this handler throws, so a lost report would leave a member running without one of its agents.
-     */
-    private void report(Throwable cause) {
-        do {
-            try {
-                spec.onFailure().accept(cause);
-                return;
-            } catch (OutOfMemoryError stillFull) {
-                LockSupport.parkNanos(REPORT_RETRY_NANOS);
-            }
-        } while (!stopped);
+    @Override
+    boolean afterTurn(boolean busy) {
+        idleNanos = busy ? 0 : spec.agent().patience(spec.idleNanosMax());
+        return busy;
     }
 
     @Override
-    public void startNoMoreTurns() {
-        stopped = true;
-        spec.signal().run();
-        LockSupport.unpark(thread); // The caller may be in a turn that defers the signal.
+    void onFailure(Throwable cause) {
+        report(cause, Long.MAX_VALUE);
     }
 
     @Override
-    public void awaitTurn(Thread waiting) {
+    void awaitTurn(Thread waiting) {
+        wake();
         if (!thread.equals(waiting)) {
             Threads.join(thread, Long.MAX_VALUE);
         }
-    }
-
-    @Override
-    public @Nullable Thread occupiedThread() {
-        return thread.isAlive() ? thread : null;
     }
 }

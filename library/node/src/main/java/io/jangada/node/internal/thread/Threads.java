@@ -1,5 +1,7 @@
 package io.jangada.node.internal.thread;
 
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -24,12 +26,24 @@ final class Threads {
     }
 
     /** Returns an unstarted thread that inherits no thread-local value of the member that asks. */
-    static Thread newShared(String name, Runnable task) {
-        return Thread.ofPlatform()
-                .name(name)
-                .daemon()
-                .inheritInheritableThreadLocals(false)
-                .unstarted(task);
+    static Thread newShared(String name, ClassLoader classLoader, Runnable task) {
+        Thread thread =
+                Thread.ofPlatform()
+                        .name(name)
+                        .daemon()
+                        .inheritInheritableThreadLocals(false)
+                        .unstarted(task);
+        thread.setContextClassLoader(classLoader);
+        return thread;
+    }
+
+    /** Returns an executor with one thread. Its shutdown drops the timers and all later tasks. */
+    static ScheduledThreadPoolExecutor newTimers(String name, ClassLoader classLoader) {
+        var timers = new ScheduledThreadPoolExecutor(1, task -> newShared(name, classLoader, task));
+        timers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        timers.setRemoveOnCancelPolicy(true);
+        timers.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return timers;
     }
 
     static void startVirtual(Runnable task) {

@@ -4,22 +4,15 @@ import io.jangada.node.internal.runtime.Agent;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.concurrent.locks.LockSupport;
-
 /**
  * Asks for the next turn of an {@link Agent}. Raising the signal is cheap and idempotent, and a
- * signal raised between two turns is never lost. It uses volatile fields and parking, because a
- * lock would cost more than the handoff itself.
+ * signal raised between two turns is never lost. It uses volatile fields, because a lock would cost
+ * more than the handoff itself.
  */
 public final class WakeSignal implements Runnable {
     private volatile boolean raised;
     private volatile boolean deferred;
     private volatile @Nullable Runnable waiter;
-
-    /** Published by the write of {@code waiter}. */
-    private @Nullable Thread parked;
-
-    private final Runnable unpark = this::unpark;
 
     /**
      * Raises the signal. The agent's next turn sees everything that was queued before this call.
@@ -30,10 +23,6 @@ public final class WakeSignal implements Runnable {
             raised = true;
             wake();
         }
-    }
-
-    private void unpark() {
-        LockSupport.unpark(parked);
     }
 
     private void wake() {
@@ -53,21 +42,8 @@ public final class WakeSignal implements Runnable {
         wake();
     }
 
-    /** With all cores busy, a producer often queues more work meanwhile, which saves a park. */
-    @SuppressWarnings("ThreadPriorityCheck") // The yield only saves time.
-    void yieldUnlessRaised() {
-        if (!raised) {
-            Thread.yield();
-        }
-    }
-
-    /** Waits until the signal is raised or {@code nanos} have passed, then clears it. */
-    void await(long nanos) {
-        parked = Thread.currentThread();
-        if (arm(unpark)) {
-            LockSupport.parkNanos(this, nanos);
-        }
-        clear();
+    boolean isRaised() {
+        return raised;
     }
 
     /**

@@ -1,11 +1,12 @@
 package io.jangada.node.internal.thread;
 
-import io.jangada.node.internal.thread.Place.Pool;
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -21,8 +22,8 @@ final class WorkerPool extends RunQueue {
     private static final long SURPLUS_IDLE_NANOS = 1_000_000_000;
 
     private final Pool pool;
-    private final TimerQueue.Deadline check;
-    private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+    private final ScheduledExecutorService timers;
+    private final ClassLoader classLoader;
 
     // Guarded by this, like the fields of the workers.
     private final List<Worker> workers;
@@ -36,7 +37,7 @@ final class WorkerPool extends RunQueue {
     private int stuck;
     private int startedThreads;
     private int holds;
-    private boolean draining;
+    private boolean checkScheduled;
     private boolean closed;
 
     private enum State {
@@ -48,45 +49,18 @@ final class WorkerPool extends RunQueue {
 
     private final class Worker {
         final Thread thread =
-                Threads.newShared(pool.threadName().apply(startedThreads++), () -> work(this));
+                Threads.newShared(
+                        pool.threadName().apply(startedThreads++), classLoader, () -> work(this));
         State state = State.PARKED;
         int checksInTurn;
         long parkedAtNanos;
     }
 
-    /** A task of {@link #execute}. */
-    private static final class Task extends Job {
-        private final Runnable task;
-
-        Task(Runnable task) {
-            this.task = task;
-        }
-
-        @Override
-        boolean run() {
-            try {
-                task.run();
-            } catch (Throwable thrown) {
-                report(thrown);
-            }
-            Thread.interrupted(); // One task must not interrupt the next.
-            return false;
-        }
-
-        private static void report(Throwable thrown) {
-            Thread thread = Thread.currentThread();
-            try {
-                thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
-            } catch (Throwable ignored) {
-                // The JVM ignores it too, and the pool counts on this worker.
-            }
-        }
-    }
-
-    WorkerPool(Pool pool, TimerQueue timers) {
+    WorkerPool(Pool pool, ScheduledExecutorService timers, ClassLoader classLoader) {
+        this.classLoader = classLoader;
         this.pool = pool;
         this.workers = new ArrayList<>(pool.threadsMax());
-        this.check = timers.newDeadline(() -> LockSupport.unpark(replaceStuckWorkers()));
+        this.timers = timers;
     }
 
     @Override
@@ -99,22 +73,24 @@ final class WorkerPool extends RunQueue {
         LockSupport.unpark(chosen);
     }
 
-    /** Queues a task, or gives it a virtual thread after {@link #drain}. Never blocks. */
+    /** Queues a task. Never blocks. */
     void execute(Runnable task) {
-        boolean accepted;
-        Thread chosen = null;
-        synchronized (this) {
-            accepted = !draining;
-            if (accepted) {
-                add(new Task(task));
-                chosen = dispatch(true);
+        submit(new Job(() -> runTask(task)));
+    }
+
+    private static boolean runTask(Runnable task) {
+        Thread thread = Thread.currentThread();
+        try {
+            task.run();
+        } catch (Throwable thrown) {
+            try {
+                thread.getUncaughtExceptionHandler().uncaughtException(thread, thrown);
+            } catch (Throwable ignored) {
+                // The JVM ignores it too, and the pool counts on this worker.
             }
         }
-        if (accepted) {
-            LockSupport.unpark(chosen);
-        } else {
-            Threads.startVirtual(task);
-        }
+        Thread.interrupted(); // One task must not interrupt the next.
+        return false;
     }
 
     /** Wakes no worker until {@link #release}, or until the next check if the caller blocks. */
@@ -136,7 +112,10 @@ final class WorkerPool extends RunQueue {
      * it outside the lock, for which the worker would otherwise wait at once.
      */
     private @Nullable Thread dispatch(boolean mayWake) {
-        if (closed || size() == 0 || searching > 0) {
+        while (closed && size() > 0) {
+            Threads.startVirtual(Objects.requireNonNull(poll())::run);
+        }
+        if (size() == 0 || searching > 0) {
             return null;
         }
         try {
@@ -145,7 +124,10 @@ final class WorkerPool extends RunQueue {
                 setState(worker, State.SEARCHING);
                 return worker.thread;
             }
-            check.fireWithin(pool.checkNanos());
+            if (!checkScheduled) {
+                var _ = timers.schedule(this::check, pool.checkNanos(), TimeUnit.NANOSECONDS);
+                checkScheduled = true;
+            }
         } catch (OutOfMemoryError ignored) {
             // The job stays queued, and the next one tries again.
         }
@@ -168,7 +150,7 @@ final class WorkerPool extends RunQueue {
 
     private @Nullable Worker startWorker() {
         Worker worker = new Worker();
-        worker.thread.setContextClassLoader(classLoader);
+
         try {
             worker.thread.start();
         } catch (OutOfMemoryError noMoreThreads) {
@@ -191,7 +173,12 @@ final class WorkerPool extends RunQueue {
         active += state == State.SEARCHING || state == State.IN_TURN ? change : 0;
     }
 
-    private synchronized @Nullable Thread replaceStuckWorkers() {
+    private void check() {
+ LockSupport.unpark(replaceStuckWorkers());
+ }
+
+ private synchronized @Nullable Thread replaceStuckWorkers() {
+        checkScheduled = false;
         for (int i = 0; i < workers.size(); i++) {
             Worker worker = workers.get(i);
             if (worker.state == State.IN_TURN) {
@@ -222,7 +209,7 @@ final class WorkerPool extends RunQueue {
         if (self.state == State.PARKED) {
             return null;
         }
-        if (busy != null) {
+        if (busy != null && !closed) {
             add(busy);
         }
         setState(self, State.PARKED);
@@ -244,7 +231,7 @@ final class WorkerPool extends RunQueue {
             }
             boolean surplus = workers.indexOf(self) >= pool.parallelism();
             idleNanosMax = surplus ? SURPLUS_IDLE_NANOS : pool.idleNanosMax();
-            if (closed || draining || System.nanoTime() - self.parkedAtNanos >= idleNanosMax) {
+            if (closed || System.nanoTime() - self.parkedAtNanos >= idleNanosMax) {
                 workers.remove(self);
                 return false;
             }
@@ -258,25 +245,15 @@ final class WorkerPool extends RunQueue {
         return workers.size();
     }
 
-    synchronized boolean hasQueuedJobs() {
-        return size() > 0;
-    }
-
-    /** Lets the workers end once the queued tasks have run. It does not wait for them. */
-    synchronized void drain() {
-        draining = true;
-        for (Worker worker : workers) {
-            if (worker.state == State.PARKED) {
-                LockSupport.unpark(worker.thread);
-            }
-        }
-    }
-
-    /** Lets each worker end after its turn, and waits for those that are in none. */
+    /**
+     * Lets each worker end after its turn, and waits for those that are in none. Each job that is
+     * queued, now or later, runs once on a virtual thread.
+     */
     void close() {
         List<Thread> ending = new ArrayList<>();
         synchronized (this) {
             closed = true;
+            dispatch(false);
             for (Worker worker : workers) {
                 if (worker.state == State.PARKED || worker.state == State.SEARCHING) {
                     LockSupport.unpark(worker.thread);

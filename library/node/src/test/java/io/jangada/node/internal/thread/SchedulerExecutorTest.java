@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 final class SchedulerExecutorTest {
     private final Scheduler scheduler = new Scheduler(Placement.DEDICATED);
     private final Executor executor =
-            scheduler.newExecutor(Place.Pool.elastic("tasks", 1, 2, Duration.ofMillis(20)));
+            scheduler.newExecutor(Pool.elastic("tasks", 1, 2, Duration.ofMillis(20)));
     private final CompletableFuture<Boolean> gate = new CompletableFuture<>();
 
     @AfterEach
@@ -36,7 +36,7 @@ final class SchedulerExecutorTest {
         scheduler.close();
 
         Await.until(queued::isDone);
-        assertThat(queued.join().getName()).isEqualTo("tasks");
+        assertThat(queued.join().isVirtual()).isTrue();
         Await.until(() -> !queued.join().isAlive());
     }
 

@@ -11,17 +11,29 @@ import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /** A pool of one worker and two replacements, whose timers fire only when the test says so. */
 final class WorkerPoolTest {
-    private final AtomicLong now = new AtomicLong();
-    private final TimerQueue timers = new TimerQueue(now::get, () -> {});
-    private final WorkerPool pool = new WorkerPool(Place.Pool.fixed("test", 1, 2), timers);
+    private final Queue<Runnable> checks = new ConcurrentLinkedQueue<>();
+    private final ScheduledExecutorService timers =
+            new ScheduledThreadPoolExecutor(0) {
+                @Override
+                public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
+                    checks.add(task);
+                    return super.schedule(() -> {}, 0, unit);
+                }
+            };
+    private final WorkerPool pool =
+            new WorkerPool(Pool.fixed("test", 1, 2), timers, getClass().getClassLoader());
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     private final CompletableFuture<Boolean> gate = new CompletableFuture<>();
     private final List<String> events = new CopyOnWriteArrayList<>();
@@ -31,19 +43,13 @@ final class WorkerPoolTest {
         gate.complete(false);
         loop.close();
         pool.close();
+        timers.close();
     }
 
     private QueuedAgent start(RunQueue queue, Agent agent) {
         var spec =
                 new PlacedAgent.Spec(
-                        "part",
-                        "",
-                        agent,
-                        new WakeSignal(),
-                        Long.MAX_VALUE,
-                        false,
-                        _ -> {},
-                        () -> {});
+                        "part", agent, new WakeSignal(), Long.MAX_VALUE, false, _ -> {});
         QueuedAgent started = new QueuedAgent(spec, queue, timers);
         started.wake();
         return started;
@@ -55,8 +61,10 @@ final class WorkerPoolTest {
     }
 
     private void check() {
-        now.addAndGet(Place.Pool.CHECK_NANOS);
-        timers.doWork();
+        Runnable check = checks.poll();
+        if (check != null) {
+            check.run();
+        }
     }
 
     @Test
@@ -106,8 +114,9 @@ final class WorkerPoolTest {
     void elasticPoolReplacesEachStuckWorkerWithTwo() {
         var elastic =
                 new WorkerPool(
-                        Place.Pool.elastic("test", 1, 9, Duration.ofNanos(Place.Pool.CHECK_NANOS)),
-                        timers);
+                        Pool.elastic("test", 1, 9, Duration.ofMillis(10)),
+                        timers,
+                        getClass().getClassLoader());
         List<Thread> blocked = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 9; i++) {
             elastic.execute(() -> {
@@ -122,7 +131,7 @@ final class WorkerPoolTest {
             check();
             check();
         }
-        elastic.drain();
+        elastic.close();
     }
 
     private boolean waitsAtGate(Thread thread) {
@@ -131,7 +140,7 @@ final class WorkerPoolTest {
 
     @Test
     void allTurnsOfAPassPrecedeTheFlushesAndTheWorkers() {
-        EventLoopQueue drivers = new EventLoopQueue(loop, List.of(pool), now::get, new TimerLoad());
+        EventLoopQueue drivers = new EventLoopQueue(loop, List.of(pool), () -> 0, new TimerLoad());
         loop.execute(gate::join);
         for (int i = 0; i < 2; i++) {
             start(

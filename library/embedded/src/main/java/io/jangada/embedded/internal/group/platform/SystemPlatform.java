@@ -4,8 +4,8 @@ import io.jangada.embedded.internal.CallbackExecutor;
 import io.jangada.embedded.internal.admin.RemoteAccess;
 import io.jangada.embedded.internal.host.LifecycleEnvironment;
 import io.jangada.node.internal.sharedlog.SharedLog;
-import io.jangada.node.internal.thread.Place;
 import io.jangada.node.internal.thread.Placement;
+import io.jangada.node.internal.thread.Pool;
 import io.jangada.node.internal.thread.Scheduler;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
@@ -52,7 +52,7 @@ public class SystemPlatform implements HostPlatform {
                 new LifecycleEnvironment(
                         scheduler, LifecycleEnvironment.systemTimer(), ShadedPeerSockets::new),
                 scheduler.newExecutor(
-                        Place.Pool.elastic(
+                        Pool.elastic(
                                 "jangada-callback-" + name,
                                 CALLBACK_THREADS,
                                 CallbackExecutor.THREADS_MAX,
@@ -64,8 +64,8 @@ public class SystemPlatform implements HostPlatform {
                 scheduler::close);
     }
 
-    private static Place.Pool lifecyclePool(String host, int threads, Duration checkInterval) {
-        return Place.Pool.elastic(
+    private static Pool lifecyclePool(String host, int threads, Duration checkInterval) {
+        return Pool.elastic(
                 "jangada-groups-" + host, threads, LIFECYCLE_THREADS_MAX, checkInterval);
     }
 
