@@ -1,8 +1,16 @@
 package io.jangada.node.internal.recorder;
 
+import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
+import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.Input;
+import io.jangada.raft.internal.Output;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -82,12 +90,44 @@ public final class FlightRecorderFormat {
         return (int) checksum.getValue();
     }
 
-    static void writeSettings(ByteBuffer to, Settings settings) {
+    /** Returns the checksum of the frame with this payload, at this offset of its half. */
+    static int checksum(long sequence, int offsetInHalf, ByteBuffer payload) {
+        ByteBuffer where = ByteBuffer.allocate(16).putLong(sequence).putInt(offsetInHalf);
+        CRC32C checksum = new CRC32C();
+        checksum.update(where.putInt(payload.remaining()).flip());
+        checksum.update(payload.duplicate());
+        return (int) checksum.getValue();
+    }
+
+    /** The writer fills in the checksum. */
+    private static ByteBuffer newFrame(byte kind, int bytes) {
+        return ByteBuffer.allocate(FRAME_HEADER_BYTES + bytes).putInt(bytes).putInt(0).put(kind);
+    }
+
+    /** Returns the first frame of a half; see {@link Recording.Half}. */
+    static ByteBuffer begin(ServerId self, Settings settings, int before, long last, Bytes state) {
+        ByteBuffer to = newFrame(BEGIN, BEGIN_BYTES + state.size()).putLong(self.value());
         to.putLong(settings.electionTimeoutMin()).putLong(settings.heartbeat());
         to.putLong(settings.appendBytesMax()).putLong(settings.appendEntriesMax());
         to.putLong(settings.windowMessagesMax()).putLong(settings.windowBytesMax());
         to.putLong(settings.uncommittedBytesMax()).putLong(settings.readsMax());
         to.putLong(settings.heldMessagesMax());
+        state.writeTo(to.putInt(before).putLong(last).put((byte) (state.isEmpty() ? 0 : 1)));
+        return to.flip();
+    }
+
+    /** Returns the frame of a step. {@code outputs} is null if the step has thrown. */
+    static ByteBuffer step(Input input, long[] draws, @Nullable List<Output> outputs) {
+        Bytes encoded = Codec.encode(input);
+        List<Output> hashed = outputs == null ? List.of() : outputs;
+        int bytes = STEP_BYTES + Long.BYTES * draws.length + encoded.size();
+        ByteBuffer to = newFrame(outputs == null ? BROKEN : STEP, bytes);
+        to.putInt(hashed.size()).putInt(new OutputHash().of(hashed)).put((byte) draws.length);
+        for (long draw : draws) {
+            to.putLong(draw);
+        }
+        encoded.writeTo(to);
+        return to.flip();
     }
 
     static Settings readSettings(ByteBuffer from) {

@@ -5,9 +5,11 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
 import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.Input;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -97,10 +99,16 @@ public final class FlightRecorderReader {
                 throw new Malformed("the initial state of this half is truncated or corrupt");
             }
             return parseHalf(start, end, sequence, first);
-        } catch (Malformed invalid) {
-            report(at, invalid.what());
+        } catch (Malformed | BufferUnderflowException | IllegalStateException invalid) {
+            report(at, describe(invalid));
             return null;
         }
+    }
+
+    private static String describe(Exception invalid) {
+        return invalid instanceof Malformed malformed
+                ? malformed.what()
+                : "the frame is too short, or has an invalid value";
     }
 
     private static String describeBadHeader(int version) {
@@ -113,12 +121,11 @@ public final class FlightRecorderReader {
     private Recording.Half parseHalf(int start, int end, long sequence, ValidFrame first)
             throws Malformed {
         ByteBuffer begin = first.payload();
-        if (begin.remaining() < FlightRecorderFormat.BEGIN_BYTES
-                || begin.get() != FlightRecorderFormat.BEGIN) {
+        if (begin.get() != FlightRecorderFormat.BEGIN) {
             throw new Malformed("the first frame of this half is not a state frame");
         }
         ServerId self = new ServerId(begin.getLong());
-        Settings settings = parseSettings(begin);
+        Settings settings = FlightRecorderFormat.readSettings(begin);
         int before = begin.getInt();
         long entries = begin.getLong();
         boolean hasState = begin.get() == 1;
@@ -133,15 +140,6 @@ public final class FlightRecorderReader {
                 sequence, start, self, settings, before, entries, state, steps, at);
     }
 
-    private static Settings parseSettings(ByteBuffer begin) throws Malformed {
-        try {
-            return FlightRecorderFormat.readSettings(begin);
-        } catch (IllegalStateException impossible) {
-            throw new Malformed(
-                    "the recorded Raft settings are invalid: " + impossible.getMessage());
-        }
-    }
-
     /** Adds the valid steps to the list and returns the offset after the last one. */
     private int readSteps(List<Recording.Step> steps, int start, int from, int end, long sequence) {
         int at = from;
@@ -149,8 +147,8 @@ public final class FlightRecorderReader {
         while (frame != null) {
             try {
                 steps.add(parseStep(frame));
-            } catch (Malformed invalid) {
-                report(at, invalid.what());
+            } catch (Malformed | BufferUnderflowException | IllegalStateException invalid) {
+                report(at, describe(invalid));
                 return at;
             }
             at = frame.end();
@@ -161,33 +159,20 @@ public final class FlightRecorderReader {
 
     private Recording.Step parseStep(ValidFrame frame) throws Malformed {
         ByteBuffer step = frame.payload();
-        if (step.remaining() < FlightRecorderFormat.STEP_BYTES) {
-            throw new Malformed("the step frame is too short");
-        }
         byte kind = step.get();
         int outputs = step.getInt();
         int hash = step.getInt();
         int drawn = step.get() & 0xff;
-        if ((kind != FlightRecorderFormat.STEP && kind != FlightRecorderFormat.BROKEN)
-                || step.remaining() < 8 * drawn) {
+        if (kind != FlightRecorderFormat.STEP && kind != FlightRecorderFormat.BROKEN) {
             throw new Malformed("the frame is not a valid step");
         }
         List<Long> draws = new ArrayList<>(drawn);
         for (int i = 0; i < drawn; i++) {
             draws.add(step.getLong());
         }
-        Bytes input = bytes.slice(frame.end() - step.remaining(), frame.end());
-        try {
-            return new Recording.Step(
-                    frame.offset(),
-                    Codec.decodeInput(input),
-                    List.copyOf(draws),
-                    outputs,
-                    hash,
-                    kind == FlightRecorderFormat.BROKEN);
-        } catch (Malformed | IllegalStateException malformed) {
-            throw new Malformed("the recorded input is malformed: " + malformed.getMessage());
-        }
+        Input input = Codec.decodeInput(bytes.slice(frame.end() - step.remaining(), frame.end()));
+        boolean broken = kind == FlightRecorderFormat.BROKEN;
+        return new Recording.Step(frame.offset(), input, List.copyOf(draws), outputs, hash, broken);
     }
 
     private @Nullable ValidFrame frameAt(int start, int at, int end, long sequence) {
@@ -199,8 +184,7 @@ public final class FlightRecorderReader {
             return null;
         }
         ByteBuffer payload = file.slice(at + FlightRecorderFormat.FRAME_HEADER_BYTES, length);
-        if (file.getInt(at + 4)
-                != new FrameChecksum().of(sequence, at - start, payload.duplicate())) {
+        if (file.getInt(at + 4) != FlightRecorderFormat.checksum(sequence, at - start, payload)) {
             return null;
         }
         return new ValidFrame(at, payload, at + FlightRecorderFormat.FRAME_HEADER_BYTES + length);

@@ -2,8 +2,10 @@ package io.jangada.node.internal.recorder;
 
 import io.jangada.node.storage.Disk;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
  * Writes the two halves of the flight recorder file alternately. It never calls fsync, so the data
@@ -14,7 +16,6 @@ import java.nio.ByteBuffer;
 final class FlightRecorderWriter {
     private final Disk disk;
     private final int halfBytes;
-    private final FrameChecksum checksum = new FrameChecksum();
     private long sequence = -1;
     private int offsetInHalf;
 
@@ -23,38 +24,35 @@ final class FlightRecorderWriter {
         this.halfBytes = halfBytes;
     }
 
-    /** Fills in the checksums of the given complete frames and writes them. */
-    void write(boolean startsHalf, ByteBuffer frames) throws IOException {
+    /** Fills in the checksums of the frames, and writes them. A state frame starts a half. */
+    @SuppressWarnings("ByteBufferBackingArray") // Each buffer spans its own array.
+    void write(List<ByteBuffer> frames) throws IOException {
         if (sequence < 0) {
             open();
         }
-        if (startsHalf) {
-            sequence++;
-            offsetInHalf = FlightRecorderFormat.HEADER_BYTES;
+        ByteArrayOutputStream run = new ByteArrayOutputStream();
+        for (ByteBuffer frame : frames) {
+            ByteBuffer payload = frame.position(FlightRecorderFormat.FRAME_HEADER_BYTES).slice();
+            if (payload.get(0) == FlightRecorderFormat.BEGIN) {
+                flush(run);
+                offsetInHalf = 0;
+                run.writeBytes(FlightRecorderFormat.header(halfBytes, ++sequence).array());
+            }
+            int offset = offsetInHalf + run.size();
+            frame.putInt(4, FlightRecorderFormat.checksum(sequence, offset, payload));
+            run.writeBytes(frame.array());
+        }
+        flush(run);
+    }
+
+    private void flush(ByteArrayOutputStream run) throws IOException {
+        long position = ((sequence - 1) & 1) * halfBytes + offsetInHalf;
+        if (run.size() > 0) {
             disk.write(
-                    FlightRecorderFormat.FILE_NAME,
-                    halfStart(),
-                    FlightRecorderFormat.header(halfBytes, sequence));
+                    FlightRecorderFormat.FILE_NAME, position, ByteBuffer.wrap(run.toByteArray()));
         }
-        fillChecksums(frames);
-        int bytes = frames.remaining();
-        disk.write(FlightRecorderFormat.FILE_NAME, halfStart() + offsetInHalf, frames);
-        offsetInHalf += bytes;
-    }
-
-    private void fillChecksums(ByteBuffer frames) {
-        ByteBuffer payload = frames.duplicate();
-        for (int at = 0; at < frames.limit(); ) {
-            int length = frames.getInt(at);
-            int start = at + FlightRecorderFormat.FRAME_HEADER_BYTES;
-            payload.limit(start + length).position(start);
-            frames.putInt(at + 4, checksum.of(sequence, offsetInHalf + at, payload));
-            at = start + length;
-        }
-    }
-
-    private long halfStart() {
-        return ((sequence - 1) & 1) * halfBytes;
+        offsetInHalf += run.size();
+        run.reset();
     }
 
     private void open() throws IOException {
