@@ -79,10 +79,9 @@ class GrpcTransportTest {
                             new TestTransport.Received(
                                     TestTransport.id(1), TestTransport.append(i, i % 50)));
         }
-        assertThat(a.traffic().sentFrames()).isEqualTo(2001);
+        assertThat(a.traffic().sentBytes()).isPositive();
         // Frames are counted only after they are delivered.
-        Await.until(() -> b.traffic().receivedFrames() == 2001);
-        assertThat(b.traffic().receivedBytes()).isEqualTo(a.traffic().sentBytes());
+        Await.until(() -> b.traffic().receivedBytes() == a.traffic().sentBytes());
     }
 
     @Test
@@ -184,10 +183,10 @@ class GrpcTransportTest {
     }
 
     @Test
-    void countsFramesRejectedByFullInbox() {
+    void countsBytesOfFramesThatAFullInboxRejects() {
         b.full.set(true);
         assertThat(a.send(2, TestTransport.heartbeat(1))).isTrue();
-        Await.until(() -> b.traffic().refusedFrames() == 1);
+        Await.until(() -> b.traffic().receivedBytes() > 0);
         assertThat(b.inbox).isEmpty();
     }
 

@@ -9,8 +9,7 @@ import org.junit.jupiter.api.Test;
 /** Tests when a peer counts as connected. */
 class TrafficTest {
     private static boolean isConnected(long since, int out, int in) {
-        return new Traffic(TestTransport.id(2), 0, 0, 0, 0, 0, 0, 0, out, in, 100)
-                .isConnectedSince(since);
+        return new Traffic(TestTransport.id(2), 0, 0, 0, 0, out, in, 100).isConnectedSince(since);
     }
 
     @Test

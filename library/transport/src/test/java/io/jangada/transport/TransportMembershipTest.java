@@ -212,10 +212,10 @@ class TransportMembershipTest {
         start(2, 5, members(1, 2));
         awaitConnected(a, 2);
         assertThat(a.send(2, TestTransport.heartbeat(1))).isTrue();
-        Await.until(() -> a.traffic().sentFrames() == 1);
+        Await.until(() -> a.traffic().sentBytes() > 0);
         a.transport.members(members(1), 6, members(1));
         a.transport.members(members(1, 2), 7, members(1, 2));
-        assertThat(a.traffic().sentFrames()).isZero();
+        assertThat(a.traffic().sentBytes()).isZero();
     }
 
     @Test

@@ -31,7 +31,11 @@ public final class FrameReader {
      */
     public static List<Frame> read(Bytes bytes, ServerId from, TransportLimits limits)
             throws Malformed {
-        checkHeader(bytes, from);
+        if (bytes.size() < PeerProtocol.BATCH_HEADER_BYTES
+                || bytes.at(0) != PeerProtocol.PROTOCOL_VERSION
+                || bytes.longAt(1) != from.value()) {
+            throw new Malformed(describeInvalidHeader(bytes, from));
+        }
         List<Frame> frames = new ArrayList<>(1);
         int payloadsLeft = limits.batchPayloadsMax();
         for (int at = PeerProtocol.BATCH_HEADER_BYTES; at < bytes.size(); ) {
@@ -59,21 +63,15 @@ public final class FrameReader {
         return frames;
     }
 
-    private static void checkHeader(Bytes bytes, ServerId from) throws Malformed {
+    private static String describeInvalidHeader(Bytes bytes, ServerId from) {
         if (bytes.size() < PeerProtocol.BATCH_HEADER_BYTES) {
-            throw new Malformed(
-                    "the batch has only " + bytes.size() + " bytes, too few for its header");
+            return "the batch has only " + bytes.size() + " bytes, too few for its header";
         }
         int version = Byte.toUnsignedInt(bytes.at(0));
-        if (version != PeerProtocol.PROTOCOL_VERSION) {
-            throw new Malformed("the batch has the unsupported format version " + version);
-        }
-        long sender = bytes.longAt(1);
-        if (sender != from.value()) {
-            throw new Malformed(
-                    "the batch names sender %x, but the stream's hello named %s"
-                            .formatted(sender, from));
-        }
+        return version != PeerProtocol.PROTOCOL_VERSION
+                ? "the batch has the unsupported format version " + version
+                : "the batch names sender %x, but the stream's hello named %s"
+                        .formatted(bytes.longAt(1), from);
     }
 
     /** Reads the frame whose group is at {@code at}. */

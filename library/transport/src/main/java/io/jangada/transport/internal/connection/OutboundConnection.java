@@ -349,7 +349,7 @@ public final class OutboundConnection {
             if (batch.frames().isEmpty()) {
                 return; // The handshake loop has closed the queue.
             }
-            counters.sentFrames.add(batch.frames().size());
+
             counters.sentBytes.add(batch.size());
             current.stream.send(batch);
         }

@@ -13,12 +13,9 @@ import java.util.function.LongConsumer;
  * peer's connections update them.
  */
 public final class PeerCounters {
-    final LongAdder sentFrames = new LongAdder();
     final LongAdder sentBytes = new LongAdder();
     final LongAdder droppedFrames = new LongAdder();
-    final LongAdder receivedFrames = new LongAdder();
     final LongAdder receivedBytes = new LongAdder();
-    final LongAdder refusedFrames = new LongAdder();
     final LongAdder failures = new LongAdder();
     final AtomicInteger activeOut = new AtomicInteger();
     final AtomicInteger activeIn = new AtomicInteger();
@@ -75,12 +72,9 @@ public final class PeerCounters {
     public Traffic toTraffic(ServerId peer) {
         return new Traffic(
                 peer,
-                sentFrames.sum(),
                 sentBytes.sum(),
                 droppedFrames.sum(),
-                receivedFrames.sum(),
                 receivedBytes.sum(),
-                refusedFrames.sum(),
                 failures.sum(),
                 activeOut.get(),
                 activeIn.get(),

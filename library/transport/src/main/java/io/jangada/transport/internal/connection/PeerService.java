@@ -348,12 +348,7 @@ public final class PeerService {
                 offloader.execute(call, () -> recordPartner(frames, bytes));
                 return false;
             }
-            if (!deliver(frames, step == InboundConnection.Step.DELIVER)) {
-                return false;
-            }
-            peerCounters.receivedBytes.add(bytes);
-            peerCounters.receivedFrames.add(frames.size());
-            return true;
+            return deliver(frames, bytes, step == InboundConnection.Step.DELIVER);
         }
 
         private void recordPartner(List<Frame> frames, int bytes) {
@@ -369,7 +364,7 @@ public final class PeerService {
             return !ended && !closed;
         }
 
-        private synchronized boolean deliver(List<Frame> frames, boolean mutual) {
+        private synchronized boolean deliver(List<Frame> frames, int bytes, boolean mutual) {
             if (ended || closed) {
                 return false;
             }
@@ -377,16 +372,14 @@ public final class PeerService {
                 // Not set at the hello, when an older stream could still deliver responses.
                 peerCounters.electionTimeoutMillis = header.electionTimeoutMillis();
             }
-            if (!mutual) {
-                peerCounters.refusedFrames.add(frames.size());
-                return true;
+            if (mutual) {
+                List<Frame> admitted =
+                        provisional == null
+                                ? frames
+                                : frames.stream().filter(this::isAdmitted).toList();
+                receiver.receive(hello.from(), admitted);
             }
-            List<Frame> admitted =
-                    provisional == null
-                            ? frames
-                            : frames.stream().filter(this::isAdmitted).toList();
-            peerCounters.refusedFrames.add(
-                    frames.size() - admitted.size() + receiver.receive(hello.from(), admitted));
+            peerCounters.receivedBytes.add(bytes);
             return true;
         }
 

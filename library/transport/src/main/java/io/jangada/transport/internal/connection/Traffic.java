@@ -5,14 +5,10 @@ import io.jangada.raft.ServerId;
 /**
  * The traffic statistics for one peer, counted since it became a peer of this transport.
  *
- * @param sentFrames the frames written to a connection
- * @param sentBytes the bytes of the batches that held them
+ * @param sentBytes the bytes of the batches that were written to a connection
  * @param droppedFrames the frames dropped because the connection was down or broke, the queue was
  *     full, or they were too large
- * @param receivedFrames the frames received, including refused ones
- * @param receivedBytes the bytes of the batches that held them
- * @param refusedFrames the received frames that the member's inbox rejected or that a provisional
- *     peer may not send
+ * @param receivedBytes the bytes of the batches that were received, also of refused frames
  * @param failures the connections that broke, were refused or could not be established
  * @param activeOut the open outbound control and append connections, 0 to 2
  * @param activeIn the open inbound control and append connections, 0 to 2
@@ -21,12 +17,9 @@ import io.jangada.raft.ServerId;
  */
 public record Traffic(
         ServerId peer,
-        long sentFrames,
         long sentBytes,
         long droppedFrames,
-        long receivedFrames,
         long receivedBytes,
-        long refusedFrames,
         long failures,
         int activeOut,
         int activeIn,

@@ -316,7 +316,6 @@ class PeerServiceTest {
             stranger.onMessage(heartbeat(2));
         }
         assertThat(b.inbox).isEmpty();
-        assertThat(counters.refusedFrames.sum()).isEqualTo(6);
         peers.updateLeader(TestTransport.id(1));
         stranger.onMessage(heartbeat(3));
         peers.updateLeader(null);
