@@ -287,7 +287,7 @@ public final class ServerBootstrap implements MemberApplication<StartupException
 
         MonitoredDisk disk =
                 new MonitoredDisk(
-                        directory.openMemberDisk(),
+                        path.resolve(DataDirectory.MEMBER),
                         store::headroomBytes,
                         store.engines()::releaseReserve);
         recovering = disk;

@@ -12,10 +12,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Method;
-import java.lang.reflect.Proxy;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,37 +20,25 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 final class MonitoredDiskTest {
-    @Test
-    void passesOnAnUncachedRead() throws IOException {
-        List<String> calls = new ArrayList<>();
-        InvocationHandler recorder =
-                (_, method, _) -> {
-                    calls.add(method.getName());
-                    return 1;
-                };
-        Class<?>[] types = {Disk.class};
-        Disk device = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), types, recorder);
+    private final AtomicBoolean full = new AtomicBoolean(true);
+    private final List<Object> events = new ArrayList<>();
 
-        new MonitoredDisk(device, () -> 0, () -> {})
-                .readUncached("file", 0, ByteBuffer.allocate(1));
-
-        assertThat(calls).containsExactly("readUncached");
+    private Disk open(Path folder) throws IOException {
+        return new MonitoredDisk(folder, () -> 0, () -> events.add("released")) {
+            @Override
+            protected void requireWritable() throws IOException {
+                if (full.get()) {
+                    throw new Disk.NoSpace("no space left", null);
+                }
+            }
+        };
     }
 
     @Test
     @SuppressWarnings("SystemOut")
     void logsOnceThatRenamesFindNoRoomAndThatTheyDoAgain(@TempDir Path folder) throws Exception {
-        AtomicBoolean full = new AtomicBoolean(true);
-        InvocationHandler renames =
-                (_, _, _) -> {
-                    if (full.get()) {
-                        throw new Disk.NoSpace("no space left", null);
-                    }
-                    return null;
-                };
-        Class<?>[] types = {Disk.class};
-        Disk device = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), types, renames);
-        Disk disk = new MonitoredDisk(device, () -> 0, () -> {});
+        Disk disk = open(folder);
+        Files.createFile(folder.resolve("a"));
         Path file = folder.resolve("member.log");
         Flags flags = Flags.read(List.of("--log-outputs=" + file), Map.of());
         Logging.apply(LogSettings.of(flags), System.out, System.err);
@@ -77,26 +61,12 @@ final class MonitoredDiskTest {
     }
 
     @Test
-    void releasesReserveWhenLogWriteFindsNoRoom() {
-        IOException full = new Disk.NoSpace("no space left", null);
-        InvocationHandler writes =
-                (_, _, arguments) -> {
-                    ((Disk.Completion) arguments[1]).done(full);
-                    return null;
-                };
-        Class<?>[] types = {Disk.class};
-        Disk device = (Disk) Proxy.newProxyInstance(Disk.class.getClassLoader(), types, writes);
-        List<Object> events = new ArrayList<>();
+    void releasesReserveWhenLogWriteFindsNoRoom(@TempDir Path folder) throws IOException {
+        open(folder).submit(new Disk.Operation.Write("vote", List.of()), events::add);
 
-        new MonitoredDisk(device, () -> 0, () -> events.add("released"))
-                .submit(new Disk.Operation.Write("vote", List.of()), events::add);
-
-        assertThat(events).containsExactly("released", full);
-    }
-
-    /** A default method would silently replace that of the real disk. */
-    @Test
-    void inheritsNoDefaultMethod() {
-        assertThat(MonitoredDisk.class.getMethods()).noneMatch(Method::isDefault);
+        assertThat(events)
+                .satisfiesExactly(
+                        first -> assertThat(first).isEqualTo("released"),
+                        second -> assertThat(second).isInstanceOf(Disk.NoSpace.class));
     }
 }

@@ -49,7 +49,7 @@ final class NoSpaceErrorIT {
         command.addAll(List.of(WritingProcess.class.getName(), directory.toString()));
 
         assertThat(TestProcess.run(directory, command).out())
-                .contains("FileDisk is full: " + full, "SparseDirectory is full: " + full);
+                .contains("DirectoryDisk is full: " + full, "SparseDirectory is full: " + full);
     }
 
     /** Writes a file through each disk, and prints a line for each that fails. */

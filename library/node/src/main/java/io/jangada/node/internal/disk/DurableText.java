@@ -27,13 +27,12 @@ public final class DurableText {
         Path fresh = file.resolveSibling(file.getFileName() + ".new");
         Path directory = file.toAbsolutePath().resolveSibling("");
         try (UninterruptibleFile channel =
-                UninterruptibleFile.open(
+                UninterruptibleFile.openPrivate(
                         fresh,
                         Set.of(
                                 StandardOpenOption.CREATE,
                                 StandardOpenOption.WRITE,
-                                StandardOpenOption.TRUNCATE_EXISTING),
-                        FilePermissions.ownerOnly(directory, "rw-------"))) {
+                                StandardOpenOption.TRUNCATE_EXISTING))) {
             channel.writeFully(0, StandardCharsets.UTF_8.encode(text));
             channel.force(true);
         }

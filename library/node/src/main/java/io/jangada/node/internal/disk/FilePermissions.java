@@ -1,8 +1,5 @@
 package io.jangada.node.internal.disk;
 
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -11,10 +8,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 public final class FilePermissions {
     private FilePermissions() {}
 
-    public static FileAttribute<?>[] ownerOnly(Path existing, String permissions)
-            throws IOException {
-        FileStore store = Files.getFileStore(existing);
-        if (!store.supportsFileAttributeView("posix")) {
+    public static FileAttribute<?>[] ownerOnly(Path path, String permissions) {
+        if (!path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
             return new FileAttribute<?>[0];
         }
         return new FileAttribute<?>[] {

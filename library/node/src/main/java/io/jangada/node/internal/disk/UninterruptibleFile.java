@@ -43,6 +43,13 @@ public final class UninterruptibleFile implements Closeable {
                         file, options, posix ? CALLING_THREAD : null, attributes));
     }
 
+    /** Like {@link #open}, but a file that this creates is accessible only to its owner. */
+    public static UninterruptibleFile openPrivate(Path file, Set<? extends OpenOption> options)
+            throws IOException {
+
+        return open(file, options, FilePermissions.ownerOnly(file, "rw-------"));
+    }
+
     public static UninterruptibleFile openToRead(Path file) throws IOException {
         return open(file, Set.of(StandardOpenOption.READ));
     }

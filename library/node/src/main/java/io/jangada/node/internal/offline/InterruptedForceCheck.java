@@ -1,7 +1,6 @@
 package io.jangada.node.internal.offline;
 
 import io.jangada.node.internal.advice.StartRefusal;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.recovery.RecoveryReader;
@@ -12,6 +11,7 @@ import io.jangada.node.storage.Finding;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 
 /** Reads from a stopped member's identity whether forcing a new cluster was interrupted. */
 public final class InterruptedForceCheck {
@@ -34,7 +34,7 @@ public final class InterruptedForceCheck {
     }
 
     private static boolean isInterrupted(Disk disk) throws IOException {
-        RecoveryReader reader = new RecoveryReader(disk, disk.list(), new FindingCollector());
+        RecoveryReader reader = new RecoveryReader(disk, disk.list(), new ArrayList<>());
         try {
             reader.readIdentity();
             reader.requireNoInterruptedForce();

@@ -6,7 +6,6 @@ import io.jangada.node.Loader;
 import io.jangada.node.internal.apply.OfflineApplier;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.internal.recovery.OfflineLog;
@@ -28,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -170,7 +170,7 @@ public final class LogReplay {
             throws IOException, MetadataBlock.NewerFormatException {
         SnapshotInventory inventory =
                 SnapshotInventory.read(
-                        disk, storageId, disk.list(), stored.index(), new FindingCollector());
+                        disk, storageId, disk.list(), stored.index(), new ArrayList<>());
         // The manifest of a corrupt snapshot still has the configuration.
         if (inventory.newestManifest != null) {
             members = Payload.members(inventory.newestManifest.members());

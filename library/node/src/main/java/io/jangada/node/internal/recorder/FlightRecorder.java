@@ -335,8 +335,11 @@ public final class FlightRecorder implements Agent {
     private void disable(String why, Exception cause) {
         if (!disabled) {
             disabled = true;
-            LOG.log(Level.WARNING, "the flight recorder of member %s is disabled until the next start: %s: %s".formatted(self, why, cause));
-}
+            LOG.log(
+                    Level.WARNING,
+                    "the flight recorder of member %s is disabled until the next start: %s: %s"
+                            .formatted(self, why, cause));
+        }
     }
 
     /** The number of queued bytes that are not written yet. */

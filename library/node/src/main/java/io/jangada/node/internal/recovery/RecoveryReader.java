@@ -2,7 +2,6 @@ package io.jangada.node.internal.recovery;
 
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.DualCopyFile;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
@@ -25,6 +24,7 @@ import io.jangada.raft.internal.HardState;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -42,7 +42,7 @@ public final class RecoveryReader {
 
     private final Disk disk;
     private List<String> files;
-    private final FindingCollector findings;
+    private final List<Finding> findings;
     private @Nullable RepairFiles repairs;
     private @Nullable Manifest lostSnapshot;
     private @Nullable MachinePosition machine;
@@ -54,7 +54,7 @@ public final class RecoveryReader {
     private WalReplayer.@Nullable ReplayedTail tail;
     private boolean metadataInSync = true;
 
-    public RecoveryReader(Disk disk, List<String> files, FindingCollector findings) {
+    public RecoveryReader(Disk disk, List<String> files, List<Finding> findings) {
         this.disk = disk;
         this.files = files;
         this.findings = findings;
@@ -101,8 +101,10 @@ public final class RecoveryReader {
         }
         if (!found.initialCluster().equals(expected.initialCluster())) {
             findings.add(
-                    Finding.Effect.NOTED,
-                    "the initial cluster stays as first configured: " + found.initialCluster());
+                    new Finding(
+                            Finding.Effect.NOTED,
+                            "the initial cluster stays as first configured: "
+                                    + found.initialCluster()));
         }
     }
 
@@ -187,7 +189,7 @@ public final class RecoveryReader {
     public void readJournal(boolean alone, boolean forcingNewCluster)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
         repairs = RepairFiles.find(disk, storageId(), files);
-        FindingCollector found = new FindingCollector();
+        List<Finding> found = new ArrayList<>();
         RecoveryException refusal = null;
         try {
             replayJournal(alone, forcingNewCluster, Long.MAX_VALUE, found);
@@ -215,7 +217,7 @@ public final class RecoveryReader {
     }
 
     private void replayJournal(
-            boolean alone, boolean forcingNewCluster, long strictFrom, FindingCollector findings)
+            boolean alone, boolean forcingNewCluster, long strictFrom, List<Finding> findings)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
         IdentityFile.Content content = identity().content();
         WalBase base = identity().base();
@@ -265,7 +267,10 @@ public final class RecoveryReader {
         if (source != RecoverySource.REFUSE && source != RecoverySource.LOST) {
             log.dropDamageUpTo(snapshotInventory().newest());
             if (machineBehind != null) {
-                findings.add(Finding.Effect.NOTED, machineBehind + "; the rest is applied again");
+                findings.add(
+                        new Finding(
+                                Finding.Effect.NOTED,
+                                machineBehind + "; the rest is applied again"));
             }
             return source;
         }
@@ -297,7 +302,10 @@ public final class RecoveryReader {
                                     + log.suspectFrom()
                                     + " on may be corrupt"));
         }
-        findings.add(Finding.Effect.AWAITED, why + "; a snapshot from another member is awaited");
+        findings.add(
+                new Finding(
+                        Finding.Effect.AWAITED,
+                        why + "; a snapshot from another member is awaited"));
         return source;
     }
 
@@ -415,11 +423,12 @@ public final class RecoveryReader {
         if (copies.hasCorruptCopy()) {
             int at = (1 - copies.best().copy()) * MetadataBlock.BYTES;
             findings.add(
-                    Finding.Effect.MENDED,
-                    file
-                            + " at offset "
-                            + at
-                            + ": one copy is corrupt; it is rewritten from the other");
+                    new Finding(
+                            Finding.Effect.MENDED,
+                            file
+                                    + " at offset "
+                                    + at
+                                    + ": one copy is corrupt; it is rewritten from the other"));
         }
         metadataInSync &= copies.isInSync();
         return copies.best();

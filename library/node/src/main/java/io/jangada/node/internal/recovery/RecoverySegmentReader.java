@@ -3,7 +3,6 @@ package io.jangada.node.internal.recovery;
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.FileLayout;
 import io.jangada.node.internal.disk.FileWindow;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.SparseDisk;
@@ -28,7 +27,7 @@ import java.util.List;
 public final class RecoverySegmentReader {
     private final Disk disk;
     private final StorageId storageId;
-    private final FindingCollector findings;
+    private final List<Finding> findings;
     final WalReplayer replay;
 
     /** The entries of all segments but the last. */
@@ -58,7 +57,7 @@ public final class RecoverySegmentReader {
             StorageId storageId,
             WalReplayer replay,
             WalBase base,
-            FindingCollector findings) {
+            List<Finding> findings) {
         this.disk = disk;
         this.storageId = storageId;
         this.replay = replay;
@@ -160,7 +159,7 @@ public final class RecoverySegmentReader {
         }
         WalSegmentScan scan =
                 WalSegmentScan.read(disk, segment, window, storageId, replay.lastOrdinal() + 1);
-        scan.warnings.forEach(line -> findings.add(Finding.Effect.IGNORED, line));
+        scan.warnings.forEach(line -> findings.add(new Finding(Finding.Effect.IGNORED, line)));
         if (scan.firstOrdinal() == Long.MAX_VALUE) {
             requireFullSize(segment, scan.size);
             requireReadable(scan);
@@ -181,8 +180,11 @@ public final class RecoverySegmentReader {
         WalSegment inferred = SegmentGeometry.infer(disk, number, storageId);
         if (inferred != null) {
             findings.add(
-                    Finding.Effect.IGNORED,
-                    file + " at offset 0: the segment header is corrupt; no entry is lost");
+                    new Finding(
+                            Finding.Effect.IGNORED,
+                            file
+                                    + " at offset 0: the segment header is corrupt; no entry is"
+                                    + " lost"));
         }
         return inferred;
     }
@@ -197,8 +199,12 @@ public final class RecoverySegmentReader {
         usedBytes = FileLayout.align(end(kept), FileLayout.BLOCK);
         if (scan.size != scan.segment.bytes && scan.size != usedBytes) {
             findings.add(
-                    Finding.Effect.IGNORED,
-                    scan.segment.file + ": unexpected file size of " + scan.size + " bytes");
+                    new Finding(
+                            Finding.Effect.IGNORED,
+                            scan.segment.file
+                                    + ": unexpected file size of "
+                                    + scan.size
+                                    + " bytes"));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.recovery;
 
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.node.storage.Finding;
@@ -97,7 +96,7 @@ final class ReplayedDamage {
     }
 
     /** Adds one finding for each run of adjacent corrupt records. */
-    void report(long snapshotIndex, FindingCollector findings) {
+    void report(long snapshotIndex, List<Finding> findings) {
         int first = 0;
         while (first < holes.size()) {
             boolean needed = isNeeded(holes.get(first), snapshotIndex);
@@ -108,13 +107,16 @@ final class ReplayedDamage {
                 end++;
             }
             findings.add(
-                    needed ? Finding.Effect.SUSPECT : Finding.Effect.IGNORED,
-                    holes.get(first).where
-                            + ": corrupt or missing, although it had been fsynced"
-                            + (end - first > 1 ? ", as are the next " + (end - first - 1) : "")
-                            + (needed
-                                    ? "; a copy from another member is awaited"
-                                    : "; no entry is lost"));
+                    new Finding(
+                            needed ? Finding.Effect.SUSPECT : Finding.Effect.IGNORED,
+                            holes.get(first).where
+                                    + ": corrupt or missing, although it had been fsynced"
+                                    + (end - first > 1
+                                            ? ", as are the next " + (end - first - 1)
+                                            : "")
+                                    + (needed
+                                            ? "; a copy from another member is awaited"
+                                            : "; no entry is lost")));
             first = end;
         }
     }

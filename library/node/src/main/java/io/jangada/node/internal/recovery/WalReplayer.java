@@ -4,7 +4,6 @@ import static io.jangada.node.internal.recovery.KeptRecord.UNKNOWN_CHAIN;
 
 import io.jangada.node.internal.advice.StartRefusal;
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.wal.ChainPosition;
 import io.jangada.node.internal.wal.DamagedEntry;
@@ -36,7 +35,7 @@ public final class WalReplayer {
 
     final RecoveredLog log;
     final RecoveredMembership membership;
-    private final FindingCollector findings;
+    private final List<Finding> findings;
     private long durableWatermark;
 
     private long lastOrdinal;
@@ -66,7 +65,7 @@ public final class WalReplayer {
             WalBase begin,
             long durableWatermark,
             RepairFiles repairs,
-            FindingCollector findings) {
+            List<Finding> findings) {
         this.repairs = repairs;
         this.log = log;
         this.membership = membership;
@@ -358,7 +357,7 @@ public final class WalReplayer {
     }
 
     private void warn(Finding.Effect effect, WalSegmentScan scan, long ordinal, String what) {
-        findings.add(effect, describe(scan, ordinal) + ": " + what);
+        findings.add(new Finding(effect, describe(scan, ordinal) + ": " + what));
     }
 
     /** Describes a record for a message: file, offset and index. */

@@ -1,10 +1,10 @@
 package io.jangada.node.internal.sharedlog;
 
+import io.jangada.node.internal.disk.DirectoryDisk;
 import io.jangada.node.internal.disk.UninterruptibleFile;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -29,12 +29,11 @@ final class DescriptorCache {
     private final Map<Path, Set<Path>> byDirectory = new HashMap<>();
 
     /** An open file. The cache and each user hold one reference, which they give up by closing. */
-    static final class Handle implements Closeable {
-        final UninterruptibleFile file;
+    static final class Handle extends DirectoryDisk.Handle {
         private int references = 1;
 
         private Handle(UninterruptibleFile file) {
-            this.file = file;
+            super(file);
         }
 
         private synchronized void retain() {

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.sharedlog;
 
-import io.jangada.node.internal.disk.DirectReader;
 import io.jangada.node.storage.Disk;
 import io.jangada.raft.internal.check.Check;
 
@@ -13,7 +12,6 @@ public final class GroupFiles {
     public static final int DESCRIPTORS_MAX = 256;
 
     private final DescriptorCache descriptors;
-    private final DirectReader directReader = new DirectReader();
 
     public GroupFiles(int descriptorsMax) {
         Check.that(descriptorsMax > 0, "descriptorsMax must be positive, was " + descriptorsMax);
@@ -25,7 +23,6 @@ public final class GroupFiles {
      * neither locks nor measures the free space, which {@link SharedLog} does for all replicas.
      */
     public Disk open(Path directory) throws IOException {
-        return new SparseDirectory(
-                directory.toAbsolutePath().normalize(), descriptors, directReader);
+        return new SparseDirectory(directory.toAbsolutePath().normalize(), descriptors);
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.snapshotfile;
 
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.StorageId;
 import io.jangada.node.storage.Disk;
@@ -58,7 +57,7 @@ public final class SnapshotInventory {
             StorageId storageId,
             List<String> files,
             long machineIndex,
-            FindingCollector findings)
+            List<Finding> findings)
             throws IOException, MetadataBlock.NewerFormatException {
         SnapshotInventory inventory = new SnapshotInventory(disk, storageId);
         for (String file : files) {
@@ -75,7 +74,10 @@ public final class SnapshotInventory {
             inventory.classifyLeftover(file, files);
         }
         for (String line : inventory.corruptionMessages) {
-            findings.add(Finding.Effect.UNUSED, line + "; the snapshot is set aside and not used");
+            findings.add(
+                    new Finding(
+                            Finding.Effect.UNUSED,
+                            line + "; the snapshot is set aside and not used"));
         }
         return inventory;
     }
@@ -113,7 +115,7 @@ public final class SnapshotInventory {
         }
     }
 
-    private void checkSnapshot(SnapshotFiles named, List<String> files, FindingCollector findings)
+    private void checkSnapshot(SnapshotFiles named, List<String> files, List<Finding> findings)
             throws IOException, MetadataBlock.NewerFormatException {
         SnapshotFiles.ManifestCopies copies =
                 named.readManifest(disk, storageId, named.manifestFile());
@@ -143,11 +145,12 @@ public final class SnapshotInventory {
             manifestsToRewrite.add(manifest);
             long at = copies.corruptCopy() * disk.size(snapshot.manifestFile()) / 2;
             findings.add(
-                    Finding.Effect.MENDED,
-                    snapshot.manifestFile()
-                            + " at offset "
-                            + at
-                            + ": one copy is corrupt; it is rewritten from the other");
+                    new Finding(
+                            Finding.Effect.MENDED,
+                            snapshot.manifestFile()
+                                    + " at offset "
+                                    + at
+                                    + ": one copy is corrupt; it is rewritten from the other"));
         }
         complete.add(manifest);
     }

@@ -2,7 +2,6 @@ package io.jangada.node.internal.storage;
 
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.StorageId;
@@ -29,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
@@ -131,11 +131,11 @@ public record Inspection(
             throws IOException {
         disk.lock("an inspection");
         List<String> files = disk.list();
-        FindingCollector findings = new FindingCollector();
+        List<Finding> findings = new ArrayList<>();
         if (!files.contains(IdentityFile.FILE)) {
             refuse(findings, IdentityFile.FILE + ": the file is missing");
             return new Inspection(
-                    null, null, null, 0, null, null, false, List.of(), 0, 0, findings.all());
+                    null, null, null, 0, null, null, false, List.of(), 0, 0, findings);
         }
         RecoveryReader reader = new RecoveryReader(disk, files, findings);
         boolean identityRead = tryStep(findings, reader::readIdentity);
@@ -176,7 +176,7 @@ public record Inspection(
             @Nullable RecoveryReader reader,
             boolean read,
             boolean logComplete,
-            FindingCollector findings)
+            List<Finding> findings)
             throws IOException {
         long bytes = 0;
         int segments = 0;
@@ -189,7 +189,7 @@ public record Inspection(
         LostRecordScanner lostRecords = null;
         if (read && reader != null) {
             boolean refused =
-                    findings.all().stream()
+                    findings.stream()
                             .anyMatch(finding -> finding.effect() == Finding.Effect.REFUSED);
             List<String> rest = refused ? files : List.of();
             try {
@@ -209,7 +209,7 @@ public record Inspection(
                 reader == null || !read ? List.of() : reader.snapshotInventory().complete,
                 segments,
                 bytes,
-                findings.all());
+                findings);
     }
 
     /** The last entry that {@link RecoveryWriter} would keep if no peer could resend anything. */
@@ -245,7 +245,7 @@ public record Inspection(
      * them.
      */
     private static void verifyOlderSnapshots(
-            Disk disk, RecoveryReader reader, FindingCollector findings) {
+            Disk disk, RecoveryReader reader, List<Finding> findings) {
         StorageId storageId = reader.storageId();
         List<Manifest> all = reader.snapshotInventory().complete;
         for (Manifest manifest : all.subList(0, Math.max(0, all.size() - 1))) {
@@ -253,9 +253,10 @@ public record Inspection(
             int corruptChunk = snapshotFiles.firstCorruptChunk(disk, storageId, manifest);
             if (corruptChunk >= 0) {
                 findings.add(
-                        Finding.Effect.IGNORED,
-                        snapshotFiles.corruptChunkMessage(manifest, corruptChunk)
-                                + "; this is not the newest snapshot");
+                        new Finding(
+                                Finding.Effect.IGNORED,
+                                snapshotFiles.corruptChunkMessage(manifest, corruptChunk)
+                                        + "; this is not the newest snapshot"));
             }
         }
     }
@@ -322,11 +323,11 @@ public record Inspection(
 
     private static StorageId readStorageId(Disk disk)
             throws IOException, RecoveryException, MetadataBlock.NewerFormatException {
-        RecoveryReader reader = new RecoveryReader(disk, disk.list(), new FindingCollector());
+        RecoveryReader reader = new RecoveryReader(disk, disk.list(), new ArrayList<>());
         return reader.readIdentity().content().storageId();
     }
 
-    private static boolean tryStep(FindingCollector findings, RecoveryReader.Step step) {
+    private static boolean tryStep(List<Finding> findings, RecoveryReader.Step step) {
         try {
             step.run();
             return true;
@@ -338,7 +339,7 @@ public record Inspection(
         return false;
     }
 
-    private static void refuse(FindingCollector findings, String what) {
-        findings.add(Finding.Effect.REFUSED, what);
+    private static void refuse(List<Finding> findings, String what) {
+        findings.add(new Finding(Finding.Effect.REFUSED, what));
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.SparseDisk;
 import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.recovery.KeptRecord;
@@ -17,6 +16,7 @@ import io.jangada.node.internal.wal.SuspectEntries;
 import io.jangada.node.internal.wal.WalRecordType;
 import io.jangada.node.internal.wal.WalSegment;
 import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Limits;
 import io.jangada.raft.Entries;
 
@@ -31,11 +31,11 @@ import java.util.List;
  */
 record LogResumer(Disk disk, Limits limits, List<String> files, RecoveryReader found) {
     /** Returns null, and changes nothing, if the directory needs a {@link RecoveryWriter}. */
-    RecoveryResult.@Nullable Recovered tryResume(RecoverySource source, FindingCollector findings) {
+    RecoveryResult.@Nullable Recovered tryResume(RecoverySource source, List<Finding> findings) {
         WalSegmentScan scan = found.segments().last;
         return scan != null
                         && source == RecoverySource.LOG
-                        && findings.all().isEmpty()
+                        && findings.isEmpty()
                         && hasOnlyFinishedChanges(scan)
                         && isIntact(scan)
                 ? resume(scan)

@@ -1,7 +1,7 @@
 package io.jangada.node.internal.storage;
 
-import io.jangada.node.internal.disk.DirectoryEntries;
-import io.jangada.node.internal.disk.DirectoryLocks;
+import io.jangada.node.internal.disk.DirectoryDisk;
+import io.jangada.node.internal.disk.DirectoryLock;
 import io.jangada.node.internal.disk.UninterruptibleFile;
 import io.jangada.node.storage.Disk;
 
@@ -9,25 +9,19 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.ObjIntConsumer;
 
 /**
  * A read-only {@link Disk} for inspecting a directory; every write throws {@link IOException}. It
  * takes a shared lock without changing the lock file, which admits other readers and keeps a member
- * from starting. Not thread-safe.
+ * from starting.
  */
-public final class ReadOnlyDisk implements Disk {
-    private static final String READ_ONLY_MESSAGE = "the directory is open read-only";
+public final class ReadOnlyDisk extends DirectoryDisk {
 
-    private final Path directory;
     private final ObjIntConsumer<String> watcher;
-    private final Map<String, UninterruptibleFile> channels = new TreeMap<>();
 
     private ReadOnlyDisk(Path directory, ObjIntConsumer<String> watcher) {
-        this.directory = directory;
+        super(directory);
         this.watcher = watcher;
     }
 
@@ -41,100 +35,33 @@ public final class ReadOnlyDisk implements Disk {
     }
 
     @Override
-    public List<String> list() throws IOException {
-        return new DirectoryEntries(directory).list();
+    protected UninterruptibleFile open(Path file) throws IOException {
+        return UninterruptibleFile.openToRead(file);
     }
 
     @Override
-    public long size(String file) throws IOException {
-        return channel(file).size();
+    protected void requireWritable() throws IOException {
+        throw new IOException("the directory is open read-only");
     }
 
     @Override
     public int read(String file, long position, ByteBuffer target) throws IOException {
-        int total = channel(file).readFully(position, target);
+        int total = super.read(file, position, target);
         watcher.accept(file, total);
         return total;
     }
 
-    /**
-     * Takes a shared lock. If there is no lock file, no member has ever started here, and none is
-     * created.
-     */
+    /** Without a lock file, no member has ever started here, and none is created. */
     @Override
     public void lock(String owner) throws IOException {
-        // Check this process first: opening and closing the file would release its lock.
-        String holder = DirectoryLocks.ownerOf(directory);
-        if (holder != null) {
-            throw new InUse(directory + " is in use by " + holder);
-        }
-        Path file = directory.resolve(DirectoryLocks.FILE);
-        if (Files.exists(file)) {
-            if (!channel(DirectoryLocks.FILE).tryLock(/* shared= */ true)) {
-                throw new InUse(directory + " is in use by " + Files.readString(file).strip());
-            }
+        DirectoryLock.requireNoOwnerHere(directory);
+        if (Files.exists(directory.resolve(DirectoryLock.FILE))) {
+            DirectoryLock.lock(directory, acquire(DirectoryLock.FILE).file, /* shared= */ true);
         }
     }
 
     @Override
     public void requireLock() {
         // The lock is held until close(), and nothing is written.
-    }
-
-    @Override
-    public void close() throws IOException {
-        for (UninterruptibleFile channel : channels.values()) {
-            channel.close();
-        }
-        channels.clear();
-    }
-
-    private UninterruptibleFile channel(String file) throws IOException {
-        UninterruptibleFile channel = channels.get(file);
-        if (channel == null) {
-            channel = UninterruptibleFile.openToRead(directory.resolve(file));
-            channels.put(file, channel);
-        }
-        return channel;
-    }
-
-    @Override
-    public void create(String file, long bytes) throws IOException {
-        throw new IOException(READ_ONLY_MESSAGE);
-    }
-
-    @Override
-    public void write(String file, long position, ByteBuffer bytes) throws IOException {
-        throw new IOException(READ_ONLY_MESSAGE);
-    }
-
-    @Override
-    public void force(String file) throws IOException {
-        throw new IOException(READ_ONLY_MESSAGE);
-    }
-
-    @Override
-    public void forceDirectory() throws IOException {
-        throw new IOException(READ_ONLY_MESSAGE);
-    }
-
-    @Override
-    public void rename(String from, String to) throws IOException {
-        throw new IOException(READ_ONLY_MESSAGE);
-    }
-
-    @Override
-    public void truncate(String file, long bytes) throws IOException {
-        throw new IOException(READ_ONLY_MESSAGE);
-    }
-
-    @Override
-    public void delete(String file) throws IOException {
-        throw new IOException(READ_ONLY_MESSAGE);
-    }
-
-    @Override
-    public void submit(Operation operation, Completion done) {
-        done.done(new IOException(READ_ONLY_MESSAGE));
     }
 }

@@ -6,7 +6,6 @@ import io.jangada.node.internal.advice.StartRefusedException;
 import io.jangada.node.internal.disk.DiskErrors;
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.disk.SparseDisk;
@@ -18,6 +17,7 @@ import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.node.internal.wal.RepairFiles;
 import io.jangada.node.internal.wal.VoteFile;
 import io.jangada.node.storage.Disk;
+import io.jangada.node.storage.Finding;
 import io.jangada.node.storage.Identity;
 import io.jangada.node.storage.Limits;
 import io.jangada.node.storage.MachinePosition;
@@ -26,6 +26,7 @@ import io.jangada.raft.internal.HardState;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -46,7 +47,7 @@ public final class Recovery {
     private final Limits limits;
     private final @Nullable NewCluster newCluster;
     private final @Nullable Supplier<? extends MachinePosition> openMachine;
-    private final FindingCollector findings = new FindingCollector();
+    private final List<Finding> findings = new ArrayList<>();
     private List<String> files = List.of();
 
     private Recovery(
@@ -128,7 +129,7 @@ public final class Recovery {
      */
     public static Identity readIdentity(Disk disk) throws IOException {
         try {
-            RecoveryReader reader = new RecoveryReader(disk, List.of(), new FindingCollector());
+            RecoveryReader reader = new RecoveryReader(disk, List.of(), new ArrayList<>());
             return reader.readIdentity().content().identity();
         } catch (RecoveryException | MetadataBlock.NewerFormatException unusable) {
             throw new IOException(unusable.getMessage(), unusable);
@@ -141,7 +142,7 @@ public final class Recovery {
      */
     public static void requireForce(Disk disk, long clusterId) throws IOException {
         try {
-            RecoveryReader reader = new RecoveryReader(disk, List.of(), new FindingCollector());
+            RecoveryReader reader = new RecoveryReader(disk, List.of(), new ArrayList<>());
             IdentityFile identity = reader.readIdentity();
             identity.write(
                     identity.content().withForcedCluster(clusterId),

@@ -2,7 +2,6 @@ package io.jangada.node.internal.storage;
 
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.lineage.ForkTerms;
 import io.jangada.node.internal.recovery.KeptRecord;
@@ -99,8 +98,7 @@ final class RecoveryWriter {
                 last != null && last.segment.number > identity.content().lastSegment();
     }
 
-    RecoveryResult.Recovered recover(FindingCollector findings)
-            throws IOException, RecoveryException {
+    RecoveryResult.Recovered recover(List<Finding> findings) throws IOException, RecoveryException {
         VoteFile.Content vote = found.vote();
         boolean lost = source == RecoverySource.LOST;
         reconcileWithSnapshot();
@@ -127,7 +125,7 @@ final class RecoveryWriter {
         found.repairs().retain(entries);
         deleteObsoleteFiles(kept);
         if (newCluster != null) {
-            findings.add(Finding.Effect.NOTED, forcedClusterWarning());
+            findings.add(new Finding(Finding.Effect.NOTED, forcedClusterWarning()));
         }
         OpenedWal opened =
                 new OpenedWal(
@@ -158,7 +156,7 @@ final class RecoveryWriter {
                 log.prevTerm(),
                 lost ? log.base() : log.suspectFrom(),
                 snapshot,
-                findings.lines());
+                findings.stream().map(Finding::what).toList());
     }
 
     /**
@@ -180,7 +178,7 @@ final class RecoveryWriter {
      * Returns the records that force a new cluster, if that was requested: a truncation before the
      * first suspect entry, which no peer is left to resend, and then the new configuration.
      */
-    private List<TailRecord> forceNewCluster(HardState vote, FindingCollector findings)
+    private List<TailRecord> forceNewCluster(HardState vote, List<Finding> findings)
             throws RecoveryException {
         List<TailRecord> items = new ArrayList<>();
         if (newCluster == null) {
@@ -189,9 +187,10 @@ final class RecoveryWriter {
         long suspect = log.suspectFrom();
         if (suspect <= log.lastIndex()) {
             findings.add(
-                    Finding.Effect.NOTED,
-                    "entries %d to %d are lost: only other members could have sent them again"
-                            .formatted(suspect, log.lastIndex()));
+                    new Finding(
+                            Finding.Effect.NOTED,
+                            "entries %d to %d are lost: only other members could have sent them again"
+                                    .formatted(suspect, log.lastIndex())));
             log.truncateAfter(suspect - 1);
             items.add(new TailRecord(WalRecordType.TRUNCATE, suspect - 1, 0));
         }

@@ -2,7 +2,6 @@ package io.jangada.node.internal.storage;
 
 import io.jangada.node.internal.disk.DualCopyFile;
 import io.jangada.node.internal.disk.FileLayout;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.disk.MetadataBlock;
 import io.jangada.node.internal.disk.RecoveryException;
 import io.jangada.node.internal.lineage.BootFile;
@@ -59,7 +58,7 @@ public final class Repair {
         this.alone = alone;
         this.machine = machine;
         this.files = disk.list();
-        this.reader = new RecoveryReader(disk, files, new FindingCollector());
+        this.reader = new RecoveryReader(disk, files, new ArrayList<>());
         if (machine != null) {
             reader.setMachinePosition(machine);
         }

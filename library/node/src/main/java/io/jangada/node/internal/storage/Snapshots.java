@@ -423,13 +423,13 @@ public final class Snapshots {
         for (StoredSnapshot snapshot : stored) {
             if (snapshot.manifest.index() == index) {
                 snapshot.read = true;
-                snapshot.lastReadNanos = wal.now();
+                snapshot.lastReadNanos = wal.clock().now();
             }
         }
     }
 
     private boolean isBeingRead(StoredSnapshot snapshot) {
-        return snapshot.read && wal.now() - snapshot.lastReadNanos < READ_GRACE_NANOS;
+        return snapshot.read && wal.clock().now() - snapshot.lastReadNanos < READ_GRACE_NANOS;
     }
 
     /**
@@ -446,7 +446,7 @@ public final class Snapshots {
             return new Chunk.Damaged(where);
         }
         snapshot.read = true;
-        snapshot.lastReadNanos = wal.now();
+        snapshot.lastReadNanos = wal.clock().now();
         ByteBuffer contents =
                 snapshot.files.readVerifiedChunk(
                         wal.disk(), wal.storageId(), snapshot.manifest, number);

@@ -1,6 +1,7 @@
 package io.jangada.node.internal.storage;
 
 import io.jangada.node.internal.runtime.Agent;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.wal.DamagedEntry;
 import io.jangada.node.internal.wal.FetchCallback;
@@ -26,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
  * A member's write-ahead log (WAL), together with its durable term and vote. It starts no threads:
@@ -69,11 +69,11 @@ public final class WriteAheadLog implements AutoCloseable {
     /**
      * Starts the WAL. Must be called once, before any other method.
      *
-     * @param nanoTime a monotonic clock in nanoseconds, used only for delays and durations
+     * @param clock is used only for delays and durations
      */
-    public void start(WalListener listener, LongSupplier nanoTime) {
+    public void start(WalListener listener, Clock clock) {
         Check.that(lanes == null, "the journal was already started");
-        WalContext wal = new WalContext(disk, limits, opened, listener, nanoTime);
+        WalContext wal = new WalContext(disk, limits, opened, listener, clock);
         entryCache.setBudget(wal.budget());
         snapshots = new Snapshots(wal);
         lanes = new WalLanes(wal);

@@ -18,10 +18,12 @@ abstract class RunQueue {
 
         Job(BooleanSupplier work) {
             this.work = work;
-}
+        }
 
-/** Never throws, and returns whether the caller must queue the job again. */
- boolean run() { return work.getAsBoolean(); }
+        /** Never throws, and returns whether the caller must queue the job again. */
+        boolean run() {
+            return work.getAsBoolean();
+        }
     }
 
     private @Nullable Job head;

@@ -174,10 +174,10 @@ final class WorkerPool extends RunQueue {
     }
 
     private void check() {
- LockSupport.unpark(replaceStuckWorkers());
- }
+        LockSupport.unpark(replaceStuckWorkers());
+    }
 
- private synchronized @Nullable Thread replaceStuckWorkers() {
+    private synchronized @Nullable Thread replaceStuckWorkers() {
         checkScheduled = false;
         for (int i = 0; i < workers.size(); i++) {
             Worker worker = workers.get(i);

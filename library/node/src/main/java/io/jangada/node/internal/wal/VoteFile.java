@@ -46,7 +46,7 @@ public final class VoteFile {
     VoteFile(WalContext wal) {
         this.wal = wal;
         this.backoff = wal.newBackoff();
-        this.progressAtNanos = wal.now();
+        this.progressAtNanos = wal.clock().now();
         this.durableSequence = wal.opened().voteSequence();
     }
 
@@ -82,7 +82,7 @@ public final class VoteFile {
     }
 
     public void save(HardState hardState) {
-        queue.add(new Request(hardState, wal.now()));
+        queue.add(new Request(hardState, wal.clock().now()));
         wal.listener().due(Lane.VOTE);
     }
 
@@ -146,7 +146,7 @@ public final class VoteFile {
             write(1, content);
             return;
         }
-        progressAtNanos = wal.now();
+        progressAtNanos = wal.clock().now();
         backoff.onSucceeded();
         durableSequence = durableSequence() + 1;
         List<Request> saved = saving;

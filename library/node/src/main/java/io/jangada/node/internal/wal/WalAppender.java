@@ -95,7 +95,7 @@ public final class WalAppender implements Agent, Disk.Completion {
         this.recordedVoteSequence = opened.voteSequence();
         OpenedWal.Resumed resumed = opened.resumed();
         this.unproven = resumed != null && resumed.needsMark();
-        this.syncedAtNanos = wal.now();
+        this.syncedAtNanos = wal.clock().now();
         this.progressAtNanos = syncedAtNanos;
     }
 
@@ -112,7 +112,7 @@ public final class WalAppender implements Agent, Disk.Completion {
         final Entries entries;
         final Payload[] payloads;
         final long bytes;
-        final long queuedAtNanos = wal.now();
+        final long queuedAtNanos = wal.clock().now();
 
         /**
          * Position of the payload before which a TRUNCATE record is still to be written, or
@@ -257,7 +257,9 @@ public final class WalAppender implements Agent, Disk.Completion {
         boolean sealed = sealRequested && rollSegment();
         proving = requests.isEmpty();
         // A MARK record starts the new segment of an idle log, which can then be resumed.
-        if (proving && !sealed && !(unproven && wal.now() - syncedAtNanos >= PROOF_DELAY_NANOS)) {
+        if (proving
+                && !sealed
+                && !(unproven && wal.clock().now() - syncedAtNanos >= PROOF_DELAY_NANOS)) {
             return false;
         }
         encode();
@@ -269,7 +271,7 @@ public final class WalAppender implements Agent, Disk.Completion {
             encode();
         }
         if (awaitsPrepareLane) {
-            progressAtNanos = wal.now();
+            progressAtNanos = wal.clock().now();
             awaitsPrepareLane = false;
         }
 
@@ -279,7 +281,7 @@ public final class WalAppender implements Agent, Disk.Completion {
 
     private void submit() {
         writing = true;
-        submittedAtNanos = wal.now();
+        submittedAtNanos = wal.clock().now();
         wal.disk().submit(new Disk.Operation.Write(segment.file, batch.pieces()), this);
     }
 
@@ -383,7 +385,7 @@ public final class WalAppender implements Agent, Disk.Completion {
             batch.trim(proving);
         }
         unproven = !proving;
-        syncedAtNanos = wal.now();
+        syncedAtNanos = wal.clock().now();
         progressAtNanos = syncedAtNanos;
         if (backoff.isRefused()) {
             backoff.onSucceeded();

@@ -3,12 +3,12 @@ package io.jangada.node.internal.wal;
 import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.node.internal.disk.NoSpaceBackoff;
 import io.jangada.node.internal.disk.StorageId;
+import io.jangada.node.internal.runtime.Clock;
 import io.jangada.node.storage.Disk;
 import io.jangada.node.storage.Limits;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 
 /**
  * What all parts of a started WAL share.
@@ -21,23 +21,19 @@ public record WalContext(
         Limits limits,
         OpenedWal opened,
         WalListener listener,
-        LongSupplier nanoTime,
+        Clock clock,
         AtomicBoolean failed,
         AtomicInteger refusals) {
     /** The longest delay between two attempts on a full disk. */
     private static final long BACKOFF_MAX_NANOS = 4_000_000_000L;
 
     public WalContext(
-            Disk disk,
-            Limits limits,
-            OpenedWal opened,
-            WalListener listener,
-            LongSupplier nanoTime) {
-        this(disk, limits, opened, listener, nanoTime, new AtomicBoolean(), new AtomicInteger());
+            Disk disk, Limits limits, OpenedWal opened, WalListener listener, Clock clock) {
+        this(disk, limits, opened, listener, clock, new AtomicBoolean(), new AtomicInteger());
     }
 
     NoSpaceBackoff newBackoff() {
-        return new NoSpaceBackoff(nanoTime, BACKOFF_MAX_NANOS, refusals);
+        return new NoSpaceBackoff(clock::now, BACKOFF_MAX_NANOS, refusals);
     }
 
     public StorageId storageId() {
@@ -48,10 +44,6 @@ public record WalContext(
         return listener instanceof MemberBudget.Carrier carrier
                 ? carrier.budget()
                 : MemberBudget.UNSHARED;
-    }
-
-    public long now() {
-        return nanoTime.getAsLong();
     }
 
     public boolean hasFailed() {

@@ -39,7 +39,7 @@ public final class WalLanes {
         appender = new WalAppender(wal, preallocator, votes, compactor);
         fetcher = new WalFetcher(wal);
         scrubber = new WalScrubber(wal);
-        seenAtNanos = wal.now();
+        seenAtNanos = wal.clock().now();
         if (wal.budget().isShared()) {
             // Most of a host's groups write nothing after a start, so they begin idle.
             seenOrdinal = appender.durableOrdinal();
@@ -88,13 +88,13 @@ public final class WalLanes {
         long durable = appender.durableOrdinal();
         if (durable != seenOrdinal) {
             seenOrdinal = durable;
-            seenAtNanos = wal.now();
+            seenAtNanos = wal.clock().now();
         }
         return preallocator.doWork(durable) || compact() || maintain();
     }
 
     private boolean isIdle() {
-        return wal.now() - seenAtNanos >= IDLE_AFTER_NANOS
+        return wal.clock().now() - seenAtNanos >= IDLE_AFTER_NANOS
                 && !isDiskFull()
                 && !wal.opened().repairs().hasUnwritten();
     }
@@ -114,7 +114,8 @@ public final class WalLanes {
         }
         try {
             long firstIndex = wal.opened().entryIndex().firstIndex();
-            return wal.opened().repairs().doWork(firstIndex, wal.now()) || scrubber.doWork();
+            return wal.opened().repairs().doWork(firstIndex, wal.clock().now())
+                    || scrubber.doWork();
         } catch (IOException failure) {
             wal.fail("writing or deleting repaired entries failed", failure);
             return false;

@@ -41,7 +41,7 @@ public final class WalScrubber {
         this.wal = wal;
         this.hostRate = wal.budget().newScrubShare();
         this.entryIndex = wal.opened().entryIndex();
-        this.passEndedNanos = wal.now(); // Recovery has just read everything.
+        this.passEndedNanos = wal.clock().now(); // Recovery has just read everything.
     }
 
     public void setPolicy(ScrubPolicy next) {
@@ -56,8 +56,8 @@ public final class WalScrubber {
             return Long.MAX_VALUE;
         }
         return inPass
-                ? hostRate.waitNanos(wal.now())
-                : intervalNanos - (wal.now() - passEndedNanos);
+                ? hostRate.waitNanos(wal.clock().now())
+                : intervalNanos - (wal.clock().now() - passEndedNanos);
     }
 
     public long bytesRead() {
@@ -73,7 +73,7 @@ public final class WalScrubber {
         if (current.interval().isZero()) {
             return false;
         }
-        long now = wal.now();
+        long now = wal.clock().now();
         if (!inPass && now - passEndedNanos >= current.interval().toNanos()) {
             inPass = true;
             nextIndex = 0;

@@ -52,7 +52,7 @@ public final class WalSegmentPreallocator {
         this.reserve = wal.opened().reserve();
         WalSegment highest = reserve == null ? wal.opened().segment() : reserve;
         this.nextNumber = highest.number + 1;
-        this.checkedAtNanos = wal.now(); // Recovery has just checked the lock.
+        this.checkedAtNanos = wal.clock().now(); // Recovery has just checked the lock.
     }
 
     /** Takes the ready segment, or returns null. Called by the append lane. */
@@ -133,7 +133,7 @@ public final class WalSegmentPreallocator {
         if (wal.hasFailed() || !checkLock()) {
             return false;
         }
-        checkedAtNanos = wal.now();
+        checkedAtNanos = wal.clock().now();
         return true;
     }
 
@@ -142,7 +142,9 @@ public final class WalSegmentPreallocator {
      * lane has left out.
      */
     boolean mayWrite() {
-        return wal.now() - checkedAtNanos <= WalLanes.POLL_NANOS ? !wal.hasFailed() : checkDisk();
+        return wal.clock().now() - checkedAtNanos <= WalLanes.POLL_NANOS
+                ? !wal.hasFailed()
+                : checkDisk();
     }
 
     /** Two writers would lose acknowledged entries. */

@@ -3,7 +3,6 @@ package io.jangada.node.internal.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.internal.boot.BootGuard;
-import io.jangada.node.internal.disk.FindingCollector;
 import io.jangada.node.internal.recovery.RecoveryReader;
 import io.jangada.node.internal.wal.IdentityFile;
 import io.jangada.testing.wal.WalHarness;
@@ -16,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 
 /** A hosted log that was left in order continues without an fsync, and any other is recovered. */
 class LogResumerTest {
@@ -97,7 +97,7 @@ class LogResumerTest {
         MemoryDisk files = host.files(0);
         byte[] before = files.bytes("identity").clone();
         IdentityFile identity =
-                new RecoveryReader(files, files.list(), new FindingCollector()).readIdentity();
+                new RecoveryReader(files, files.list(), new ArrayList<>()).readIdentity();
         identity.writeWatermark(0);
         files.write("identity", 4096, ByteBuffer.wrap(before, 4096, 4096));
         files.labels.clear();

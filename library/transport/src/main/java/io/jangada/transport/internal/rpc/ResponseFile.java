@@ -1,6 +1,5 @@
 package io.jangada.transport.internal.rpc;
 
-import io.jangada.node.internal.disk.FilePermissions;
 import io.jangada.node.internal.disk.UninterruptibleFile;
 import io.jangada.raft.Bytes;
 
@@ -63,10 +62,9 @@ final class ResponseFile {
         }
         if (file == null) {
             file =
-                    UninterruptibleFile.open(
+                    UninterruptibleFile.openPrivate(
                             space.directory().resolve("results-" + UUID.randomUUID() + ".tmp"),
-                            OPTIONS,
-                            FilePermissions.ownerOnly(space.directory(), "rw-------"));
+                            OPTIONS);
         }
         return file;
     }
