@@ -16,6 +16,7 @@ final class ServerThreadsTest {
                         // Pools that serve calls.
                         "frontend.http.BlockingExecutor",
                         "server.etcd.auth.PasswordHasher",
+                        "server.etcd.maintenance.BackupSender",
                         "server.etcd.rpc.StoreReaders",
                         "server.etcd.watch.WatchDispatcher",
                         "server.audit.AuditLog",

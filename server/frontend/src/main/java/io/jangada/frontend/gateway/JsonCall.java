@@ -11,7 +11,6 @@ import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.http.WebSocket;
-import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.frontend.streaming.PieceWriter;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.netty.buffer.ByteBuf;
@@ -82,15 +81,6 @@ final class JsonCall extends ServiceCall {
     @Override
     public boolean isJson() {
         return true;
-    }
-
-    @Override
-    protected void send(Object response) {
-        if (response instanceof MessageBatch batch) {
-            batch.forEachMessage(super::send);
-        } else {
-            super.send(response);
-        }
     }
 
     @Override

@@ -1,30 +1,27 @@
 package io.jangada.frontend.streaming;
 
+import com.google.protobuf.ByteString;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
-import java.util.function.Consumer;
+import java.nio.ByteBuffer;
+import java.util.List;
 
 /**
- * Consecutive responses of a stream that are sent in one write. A service sends it in the place of
- * a protobuf object.
+ * The next bytes of a gRPC stream, which its service has encoded and framed itself, and sends in
+ * the place of a protobuf object. They leave in one write. A message may span several batches.
+ *
+ * @param encodedBytes the size of all parts
+ * @param messages the number of messages that end in this batch
+ * @param bytes the size of those messages, without their framing
  */
-public interface MessageBatch {
-    /** Returns the number of messages that end in this batch. */
-    int messages();
-
-    /** Returns the total size of those messages, without their framing. */
-    int bytes();
-
-    /** Returns how many bytes {@link #encode} writes. */
-    int encodedBytes();
-
-    /**
-     * Returns the bytes for a gRPC client in a direct buffer, which a socket can send without a
-     * copy. The caller releases it.
-     */
-    ByteBuf encode(ByteBufAllocator allocator);
-
-    /** Passes each response as its own message, for a JSON client. */
-    void forEachMessage(Consumer<Object> send);
+public record MessageBatch(List<ByteString> parts, int encodedBytes, int messages, int bytes) {
+    /** Returns a copy that a socket can send as it is. The caller releases it. */
+    public ByteBuf encode(ByteBufAllocator allocator) {
+        ByteBuf copy = allocator.directBuffer(encodedBytes);
+        ByteBuffer target = copy.nioBuffer(0, encodedBytes);
+        parts.forEach(part -> part.copyTo(target));
+        return copy.writerIndex(encodedBytes);
+    }
 }

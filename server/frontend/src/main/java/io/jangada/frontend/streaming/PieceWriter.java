@@ -1,18 +1,23 @@
 package io.jangada.frontend.streaming;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+import static java.util.concurrent.TimeUnit.NANOSECONDS;
+
 import io.grpc.Status;
 import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.memory.CallMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Writes a {@link StreamedMessage} under backpressure: it encodes pieces on the message's executor,
@@ -30,7 +35,7 @@ public final class PieceWriter {
     }
 
     /** How often a message that can reload its element checks whether others need the memory. */
-    private static final long CHECK_INTERVAL_MILLIS = 50;
+    private static final long CHECK_MILLIS = 50;
 
     /**
      * Held while a message encodes without memory for its element. The heap's headroom so holds at
@@ -38,15 +43,9 @@ public final class PieceWriter {
      */
     static final Object RELOADING = new Object();
 
-    private enum State {
-        /** Only the socket has work, if any. */
-        IDLE,
-        ENCODING,
-        FINISHED
-    }
-
     private final StreamedMessage message;
     private final @Nullable PieceMemory memory;
+    private final int pieceBytes;
     private final ByteBufAllocator allocator;
     private final ScheduledExecutorService loop;
     private final Sink sink;
@@ -57,9 +56,8 @@ public final class PieceWriter {
 
     // Owned by the event loop.
     private Status whenClosed = Status.CANCELLED;
-    private @Nullable Future<?> timer;
-    private @Nullable Future<?> checks;
-    private State state = State.IDLE;
+    private final List<Future<?>> timers = new ArrayList<>(2);
+    private boolean encoding;
     private int unsentPieces;
     private boolean wroteAny;
 
@@ -76,7 +74,10 @@ public final class PieceWriter {
             ScheduledExecutorService loop,
             Sink sink) {
         this.message = message;
-        this.memory = message.newMemory();
+        CallMemory payer = message.payer;
+        this.memory = payer == null ? null : new PieceMemory(payer, message.layout);
+        // A paused stream holds no more than after any other of its writes.
+        this.pieceBytes = StreamedMessage.PIECE_BYTES / (payer == null ? 2 : 1);
         this.encoder = encoder;
         this.allocator = allocator;
         this.loop = loop;
@@ -92,8 +93,8 @@ public final class PieceWriter {
             ByteBufAllocator allocator,
             ScheduledExecutorService loop,
             Sink sink) {
-        MessageEncoder encoder = MessageEncoder.grpc(message.layout());
-        return new PieceWriter(message, encoder, allocator, loop, sink).start();
+        return new PieceWriter(message, MessageEncoder.grpc(message.layout), allocator, loop, sink)
+                .start();
     }
 
     /** Like {@link #writeGrpc}, but writes JSON between two texts. */
@@ -104,7 +105,7 @@ public final class PieceWriter {
             ByteBufAllocator allocator,
             ScheduledExecutorService loop,
             Sink sink) {
-        MessageEncoder encoder = MessageEncoder.json(before, message.layout(), after);
+        MessageEncoder encoder = MessageEncoder.json(before, message.layout, after);
         return new PieceWriter(message, encoder, allocator, loop, sink).start();
     }
 
@@ -124,32 +125,31 @@ public final class PieceWriter {
 
     private CompletableFuture<Status> start() {
         loop.execute(() -> {
-            StreamedMessage.Deadline deadline = message.deadline();
-            if (deadline != null) {
-                timer =
-                        loop.schedule(
-                                () -> {
-                                    whenClosed = deadline.status();
-                                    message.close();
-                                },
-                                deadline.atNanos() - System.nanoTime(),
-                                TimeUnit.NANOSECONDS);
-            }
-            if (memory != null && memory.canDropElement()) {
-                checks =
-                        loop.scheduleWithFixedDelay(
-                                this::check,
-                                CHECK_INTERVAL_MILLIS,
-                                CHECK_INTERVAL_MILLIS,
-                                TimeUnit.MILLISECONDS);
-            }
+            startTimers();
             advance();
         });
         return result;
     }
 
+    private void startTimers() {
+        StreamedMessage.Deadline deadline = message.deadline;
+        if (deadline != null) {
+            Runnable expire =
+                    () -> {
+                        whenClosed = deadline.status();
+                        message.close();
+                    };
+            timers.add(loop.schedule(expire, deadline.atNanos() - System.nanoTime(), NANOSECONDS));
+        }
+        if (memory != null && memory.canDropElement()) {
+            timers.add(
+                    loop.scheduleWithFixedDelay(
+                            this::check, CHECK_MILLIS, CHECK_MILLIS, MILLISECONDS));
+        }
+    }
+
     private void check() {
-        if (state == State.IDLE) {
+        if (!encoding) {
             clientLags = true;
             unloadIfContended();
         }
@@ -163,7 +163,7 @@ public final class PieceWriter {
 
     /** Takes the next step, after a piece was sent or the executor has finished. */
     private void advance() {
-        if (state != State.IDLE) {
+        if (encoding || result.isDone()) {
             return;
         }
         if (outcome == null && message.isClosed()) {
@@ -182,35 +182,37 @@ public final class PieceWriter {
         int pieces = memory != null ? memory.reservePieces(unsentPieces) : 1 - unsentPieces;
         if (pieces == 0) {
             return;
-        } else if (!message.tryBeginEncoding()) {
-            advance();
-            return;
-        }
-        if (memory != null) {
+        } else if (memory != null) {
             memory.askForElement(clientLags);
         }
         boolean reloads = memory != null && !memory.coversElement();
-        state = State.ENCODING;
-        message.executor().execute(() -> encode(pieces, reloads));
+        encoding = true;
+        message.executor.execute(() -> encode(pieces, reloads));
     }
 
     /** Runs on the message's executor. */
     private void encode(int pieces, boolean reloads) {
-        Status end = null;
-        try {
-            for (int i = 0; i < pieces && end == null && !message.isClosed(); i++) {
-                end = (reloads ? reloadAndEncodePiece() : encodePiece()) ? Status.OK : null;
-            }
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            end = message.statusOf(fault);
-        } finally {
-            if (end != null) {
-                message.close();
-            }
-            message.endEncoding();
+        Status end = encodePieces(pieces, reloads);
+        if (end != null) {
+            message.close();
         }
-        Status status = end;
-        loop.execute(() -> onEncoded(status));
+        loop.execute(() -> onEncoded(end));
+    }
+
+    /** Returns null unless the message has ended. */
+    private @Nullable Status encodePieces(int pieces, boolean reloads) {
+        synchronized (message.source) {
+            try {
+                for (int i = 0; i < pieces && !message.isClosed(); i++) {
+                    if (reloads ? reloadAndEncodePiece() : encodePiece()) {
+                        return Status.OK;
+                    }
+                }
+                return null;
+            } catch (RuntimeException | OutOfMemoryError fault) {
+                return message.statusOfFault.apply(fault);
+            }
+        }
     }
 
     private boolean reloadAndEncodePiece() {
@@ -223,9 +225,9 @@ public final class PieceWriter {
 
     /** Passes the next piece to the event loop, and returns whether it is the last. */
     private boolean encodePiece() {
-        ByteBuf piece = allocator.directBuffer(StreamedMessage.PIECE_BYTES);
+        ByteBuf piece = allocator.directBuffer(pieceBytes);
         try {
-            ByteBuffer target = piece.nioBuffer(0, StreamedMessage.PIECE_BYTES);
+            ByteBuffer target = piece.nioBuffer(0, pieceBytes);
             boolean last = encoder.fill(target);
             // A short last piece moves to a smaller buffer, because a stream pays only for that.
             piece.writerIndex(target.position()).capacity(target.position());
@@ -238,10 +240,10 @@ public final class PieceWriter {
     }
 
     private void onEncoded(@Nullable Status end) {
-        if (state == State.FINISHED) {
+        if (result.isDone()) {
             return;
         }
-        state = State.IDLE;
+        encoding = false;
         outcome = end;
         if (clientLags && unsentPieces > 0) {
             unloadIfContended();
@@ -251,7 +253,7 @@ public final class PieceWriter {
     }
 
     private void write(ByteBuf piece, boolean last) {
-        if (state == State.FINISHED) {
+        if (result.isDone()) {
             piece.release();
             return;
         }
@@ -267,19 +269,13 @@ public final class PieceWriter {
         unsentPieces--;
         if (succeeded) {
             advance();
-        } else if (state != State.FINISHED) {
+        } else if (!result.isDone()) {
             finish(Status.CANCELLED);
         }
     }
 
     private void finish(Status status) {
-        state = State.FINISHED;
-        if (checks != null) {
-            checks.cancel(false);
-        }
-        if (timer != null) {
-            timer.cancel(false);
-        }
+        timers.forEach(timer -> timer.cancel(false));
         if (memory != null) {
             memory.finish();
         }

@@ -1,7 +1,6 @@
 package io.jangada.frontend.streaming;
 
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.HeapCost;
@@ -9,6 +8,7 @@ import io.jangada.frontend.memory.HeapCost;
 import org.jspecify.annotations.Nullable;
 
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 
 /**
@@ -26,17 +26,17 @@ public final class StreamedMessage implements AutoCloseable {
     /** The largest message that protobuf can parse. */
     public static final long BYTES_MAX = Integer.MAX_VALUE;
 
-    private final MessageLayout layout;
-    private final Executor executor;
-    private final Function<Throwable, Status> statusOfFault;
+    final MessageLayout layout;
+    final Executor executor;
+    final Function<Throwable, Status> statusOfFault;
+    volatile @Nullable Deadline deadline;
+    volatile @Nullable CallMemory payer;
+
+    /** Held on the executor while elements are loaded, and while their source is released. */
+    final Object source = new Object();
+
     private final Runnable release;
-
-    private volatile @Nullable Deadline deadline;
-    private volatile @Nullable CallMemory payer;
-
-    // Guarded by this.
-    private boolean encoding;
-    private boolean closed;
+    private final AtomicBoolean closed = new AtomicBoolean();
 
     record Deadline(long atNanos, Status status) {}
 
@@ -75,12 +75,6 @@ public final class StreamedMessage implements AutoCloseable {
         payer = call;
     }
 
-    /** Sends this message as the next response of a call whose responses have the layout's type. */
-    @SuppressWarnings("unchecked") // Observers and transports do not depend on the type.
-    public void sendTo(StreamObserver<?> out) {
-        ((StreamObserver<Object>) out).onNext(this);
-    }
-
     /** Returns the size in protobuf's encoding. */
     public int bytes() {
         return (int) layout.bytes();
@@ -96,14 +90,13 @@ public final class StreamedMessage implements AutoCloseable {
     /** Releases the source of the elements, after the piece that is being encoded. Idempotent. */
     @Override
     public void close() {
-        synchronized (this) {
-            boolean deferred = closed || encoding;
-            closed = true;
-            if (deferred) {
-                return;
-            }
+        if (!closed.getAndSet(true)) {
+            executor.execute(() -> {
+                synchronized (source) {
+                    release.run();
+                }
+            });
         }
-        executor.execute(release);
     }
 
     /** Releases a response of any type that will not be sent. */
@@ -113,48 +106,7 @@ public final class StreamedMessage implements AutoCloseable {
         }
     }
 
-    MessageLayout layout() {
-        return layout;
-    }
-
-    Executor executor() {
-        return executor;
-    }
-
-    @Nullable Deadline deadline() {
-        return deadline;
-    }
-
-    @Nullable PieceMemory newMemory() {
-        CallMemory call = payer;
-        return call == null ? null : new PieceMemory(call, layout);
-    }
-
-    synchronized boolean isClosed() {
-        return closed;
-    }
-
-    Status statusOf(Throwable fault) {
-        return statusOfFault.apply(fault);
-    }
-
-    /** Returns false if the message is closed. Otherwise {@link #endEncoding} must follow. */
-    synchronized boolean tryBeginEncoding() {
-        if (closed) {
-            return false;
-        }
-        encoding = true;
-        return true;
-    }
-
-    /** Called on the executor. */
-    void endEncoding() {
-        synchronized (this) {
-            encoding = false;
-            if (!closed) {
-                return;
-            }
-        }
-        release.run();
+    boolean isClosed() {
+        return closed.get();
     }
 }

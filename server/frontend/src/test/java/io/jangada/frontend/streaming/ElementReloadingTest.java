@@ -119,7 +119,7 @@ final class ElementReloadingTest {
         Reservation newcomer = account.newClient().newReservation(MemoryKind.RESPONSES);
         assertThat(newcomer.resizeOrWait(4 << 20, () -> {})).isFalse();
         takeAtOnce(2);
-        long workingBytes = StreamedMessage.workingBytes(message.layout());
+        long workingBytes = StreamedMessage.workingBytes(message.layout);
         other.forceResize(
                 account.attainableBytes(MemoryKind.RESPONSES)
                         - account.bytesMax(MemoryKind.RESPONSES) / 2
@@ -167,7 +167,7 @@ final class ElementReloadingTest {
                 .newReservation(MemoryKind.RESPONSES)
                 .forceResize(account.bytesMax(MemoryKind.RESPONSES) / 2);
         channel.freezeTime();
-        call.response().forceResize(StreamedMessage.workingBytes(message.layout()));
+        call.response().forceResize(StreamedMessage.workingBytes(message.layout));
         message.adaptTo(call);
         PieceWriter.Sink sink =
                 (piece, _, _) -> {
@@ -208,7 +208,7 @@ final class ElementReloadingTest {
     private MessagePart load(int index) {
         loads++;
         assertThat(
-                        call.response().bytes() >= StreamedMessage.workingBytes(message.layout())
+                        call.response().bytes() >= StreamedMessage.workingBytes(message.layout)
                                 || Thread.holdsLock(PieceWriter.RELOADING))
                 .as("only one element at a time is loaded without memory")
                 .isTrue();

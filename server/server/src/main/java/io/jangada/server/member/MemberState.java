@@ -28,7 +28,7 @@ import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.state.ResultSizeLimits;
+import io.jangada.server.etcd.state.ResultBudgets;
 import io.jangada.server.etcd.state.ServerCounters;
 import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.state.StandbyGate;
@@ -172,7 +172,7 @@ final class MemberState {
         machine =
                 new ServerStateMachine(
                         database,
-                        new WriteBudgets(ResultSizeLimits.oneResponseBytesMax(memory.totalBytes())),
+                        new WriteBudgets(ResultBudgets.oneResponseBytesMax(memory.totalBytes())),
                         attributes,
                         tokens,
                         counters,

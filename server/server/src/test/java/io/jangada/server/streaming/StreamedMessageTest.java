@@ -263,7 +263,7 @@ final class StreamedMessageTest {
         public void range(RangeRequest request, StreamObserver<RangeResponse> out) {
             StreamedMessage message = streamed(addPairs(new MessageLayout(), request));
             message.adaptTo(CallContext.current().memory());
-            message.sendTo(out);
+            send(message, out);
             out.onCompleted();
         }
 
@@ -272,9 +272,14 @@ final class StreamedMessageTest {
             for (int pairs = 1; pairs <= 2; pairs++) {
                 out.onNext(RangeStreamResponse.newBuilder().setRangeResponse(whole(pairs)).build());
                 MessageLayout layout = new MessageLayout();
-                streamed(layout.addMessage(CHUNK, () -> addPairs(layout, request))).sendTo(out);
+                send(streamed(layout.addMessage(CHUNK, () -> addPairs(layout, request))), out);
             }
             out.onCompleted();
+        }
+
+        @SuppressWarnings("unchecked") // A call takes every kind of message.
+        private static void send(StreamedMessage message, StreamObserver<?> out) {
+            ((StreamObserver<Object>) out).onNext(message);
         }
 
         private static MessageLayout addPairs(MessageLayout layout, RangeRequest request) {

@@ -24,7 +24,6 @@ import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultBudgets;
-import io.jangada.server.etcd.state.ResultSizeLimits;
 
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,7 @@ final class KvRead extends LinearizableRead {
     private Operation operation;
     private boolean singleKeys;
 
-    private long sortedKeysMax = ResultSizeLimits.UNRESERVED_KEYS;
+    private long sortedKeysMax = ResultBudgets.UNRESERVED_KEYS;
     private boolean sortsInPasses;
 
     /**
@@ -142,7 +141,7 @@ final class KvRead extends LinearizableRead {
             return execute(store, budget, mayBlock);
         }
         try (Reservation keys = call.memory().client().newReservation(MemoryKind.RESPONSES)) {
-            keys.forceResize(ResultSizeLimits.UNRESERVED_KEYS * INDEX_BYTES_PER_KEY);
+            keys.forceResize(ResultBudgets.UNRESERVED_KEYS * INDEX_BYTES_PER_KEY);
             budget.keepKeysWhile(bytes -> bytes <= keys.bytes() || keys.tryResizeSpare(bytes));
             return execute(store, budget, mayBlock);
         }
@@ -162,22 +161,21 @@ final class KvRead extends LinearizableRead {
         }
         call.memory().response().clear();
         long limit = sortLimit();
-        long fitsNow =
-                memory().freeBytes(MemoryKind.RESPONSES) / ResultSizeLimits.SORT_BYTES_PER_KEY;
+        long fitsNow = memory().freeBytes(MemoryKind.RESPONSES) / ResultBudgets.SORT_BYTES_PER_KEY;
         sortedKeysMax =
                 Math.min(
                         limit, Math.clamp(fitsNow, 2 * sortedKeysMax, KEYS_GROWTH * sortedKeysMax));
         sortsInPasses = sortedKeysMax == limit;
-        reservation().readAgainWith(sortedKeysMax * ResultSizeLimits.SORT_BYTES_PER_KEY);
+        reservation().readAgainWith(sortedKeysMax * ResultBudgets.SORT_BYTES_PER_KEY);
     }
 
     /** Returns the keys that one response may sort at once. */
     private long sortLimit() {
         long bytes =
                 Math.min(
-                        ResultSizeLimits.oneResponseBytesMax(memory().totalBytes()),
+                        ResultBudgets.oneResponseBytesMax(memory().totalBytes()),
                         memory().attainableBytes(MemoryKind.RESPONSES));
-        return bytes / ResultSizeLimits.SORT_BYTES_PER_KEY;
+        return bytes / ResultBudgets.SORT_BYTES_PER_KEY;
     }
 
     private void respond(Result.Answer result) {

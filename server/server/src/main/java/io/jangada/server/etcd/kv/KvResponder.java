@@ -13,8 +13,8 @@ import io.jangada.server.etcd.rpc.HeaderField;
 import io.jangada.server.etcd.rpc.PreparedResponse;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.StoreReaders;
+import io.jangada.server.etcd.state.ResultBudgets;
 import io.jangada.server.etcd.state.ResultMemory;
-import io.jangada.server.etcd.state.ResultSizeLimits;
 
 import java.util.concurrent.Executor;
 
@@ -27,7 +27,7 @@ final class KvResponder {
 
     /** Returns whether the response to {@code result} is encoded at once. */
     static boolean isWhole(Result result) {
-        return StoredPairs.bytesOf(result) <= ResultSizeLimits.INLINE_BYTES_MAX;
+        return StoredPairs.bytesOf(result) <= ResultBudgets.INLINE_BYTES_MAX;
     }
 
     /** Returns the memory of a response that is encoded at once. */

@@ -1,12 +1,9 @@
 package io.jangada.server.etcd.kv;
 
-import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RangeStreamResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.encoding.MessageLayout;
-import io.jangada.frontend.memory.CallMemory;
-import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
@@ -16,11 +13,13 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.store.Pin;
 import io.jangada.kv.store.Store;
+import io.jangada.server.etcd.rpc.PreparedResponse;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;
-import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ResultMemory;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 
@@ -40,7 +39,7 @@ final class RangeStream {
 
     private final RequestExecutor executor;
     private final Range range;
-    private final ResponseStream<RangeStreamResponse> out;
+    private final ResponseStream<Object> out;
     private final CallContext call = CallContext.current();
 
     private final ResponseReservation reservation;
@@ -55,15 +54,20 @@ final class RangeStream {
     private long revision;
 
     private long headerRevision;
-    private boolean reading;
-    private boolean ended;
 
-    /** A chunk that was read, and the step that advances the stream once it is sent. */
-    private record Chunk(RangeResponse rest, List<KeyValue> pairs, Runnable advance) {}
+    /** Whether a chunk is being read, or none is to follow. */
+    private boolean busy = true;
+
+    /**
+     * @param count that of the whole range in the last chunk, and otherwise 0
+     * @param rest the keys that follow; null in the last chunk
+     */
+    private record Chunk(List<KeyValue> pairs, boolean more, long count, @Nullable KeyRange rest) {}
 
     /**
      * @param range a range in key order, without filters
      */
+    @SuppressWarnings("unchecked") // A call takes every kind of message.
     RangeStream(
             RequestExecutor executor,
             RangeStreamQuota quota,
@@ -71,7 +75,7 @@ final class RangeStream {
             ResponseStream<RangeStreamResponse> out) {
         this.executor = executor;
         this.range = range;
-        this.out = out;
+        this.out = (ResponseStream<Object>) (ResponseStream<?>) out;
         this.reservation = new ResponseReservation(call, out, this::startRead);
         this.quota = quota;
         this.share = quota.newShare(() -> call.execute(this::startRead));
@@ -80,7 +84,6 @@ final class RangeStream {
         this.revision = range.revision();
         call.whenEnded(share::close);
         out.setOnReadyHandler(() -> call.execute(this::readNextIfReady));
-        out.setOnCancelHandler(() -> call.execute(() -> ended = true));
     }
 
     /** Starts the stream. The local store must already be recent enough for the request. */
@@ -91,23 +94,21 @@ final class RangeStream {
             return;
         }
         revision = revision > 0 ? revision : headerRevision;
+        busy = false;
         readNextIfReady();
     }
 
     void fail(EtcdError error) {
-        if (!ended) {
-            ended = true;
-            out.onError(error.exception());
-        }
+        out.onError(error.exception());
     }
 
+    /** A call is not ready while a chunk waits for its socket. */
     private void readNextIfReady() {
-        if (headerRevision == 0 || reading || ended || !out.isReady()) {
-            return;
+        if (!busy && out.isReady()) {
+            busy = true;
+            call.memory().response().clear();
+            startRead();
         }
-        reading = true;
-        call.memory().response().clear();
-        startRead();
     }
 
     private void startRead() {
@@ -118,13 +119,16 @@ final class RangeStream {
     private void read() {
         Chunk chunk = readChunk();
 
-        Result pairs = new Result.RangeResult(revision, chunk.pairs, false, 0);
-        MessageLayout layout = ResultLayout.ofChunk(chunk.rest, chunk.pairs);
-        long bytes = ResultMemory.heapBytes(pairs) + StreamedMessage.workingBytes(layout);
-        if (!share.resizeOrWait(bytes)) {
+        var pairs = new Result.RangeResult(revision, chunk.pairs, chunk.more, chunk.count);
+        MessageLayout layout =
+                ResultLayout.ofChunk(
+                        chunk.rest == null ? executor.headerField(headerRevision) : null, pairs);
+        PreparedResponse response =
+                PreparedResponse.ofLoaded(call, layout, ResultMemory.heapBytes(pairs));
+        if (!share.resizeOrWait(response.bytes())) {
             call.memory().response().clear();
-        } else if (reservation.reserveOrReadAgain(bytes)) {
-            call.execute(() -> send(chunk, layout, bytes));
+        } else if (reservation.reserveOrReadAgain(response.bytes())) {
+            call.execute(() -> send(chunk, response));
         }
     }
 
@@ -137,69 +141,34 @@ final class RangeStream {
                 throw EtcdError.COMPACTED.exception();
             }
             if (range.countOnly()) {
-                return last(List.of(), pin.range(range).count(), false);
+                return new Chunk(List.of(), false, pin.range(range).count(), null);
             }
             Page page = pin.page(remainingSpan, remainingLimit, CHUNK_BYTES, range.keysOnly());
             Key next = page.next();
             long keysInChunk = page.kvs().size();
             if (next == null) {
-                return last(page.kvs(), count + keysInChunk, false);
+                return new Chunk(page.kvs(), false, count + keysInChunk, null);
             }
             KeyRange after = new KeyRange(next, remainingSpan.end());
             if (keysInChunk == remainingLimit) {
                 long others = pin.range(Range.of(after).withCountOnly()).count();
-                return last(page.kvs(), count + keysInChunk + others, true);
+                return new Chunk(page.kvs(), true, count + keysInChunk + others, null);
             }
-            return new Chunk(
-                    RangeResponse.getDefaultInstance(),
-                    page.kvs(),
-                    () -> {
-                        remainingSpan = after;
-                        remainingLimit -= keysInChunk;
-                        count += keysInChunk;
-                    });
+            return new Chunk(page.kvs(), false, 0, after);
         }
     }
 
-    private Chunk last(List<KeyValue> pairs, long total, boolean more) {
-        RangeResponse rest =
-                RangeResponse.newBuilder()
-                        .setHeader(executor.header(headerRevision))
-                        .setCount(total)
-                        .setMore(more)
-                        .build();
-        return new Chunk(
-                rest,
-                pairs,
-                () -> {
-                    ended = true;
-                    out.onCompleted();
-                });
-    }
-
-    /** The call reports that it is ready long before the client has read a streamed message. */
-    private void send(Chunk chunk, MessageLayout layout, long heldBytes) {
-        if (ended) {
+    private void send(Chunk chunk, PreparedResponse response) {
+        call.memory().setYieldsToOthers(!quota.covers(response.bytes()));
+        out.onNext(response.message());
+        if (chunk.rest == null) {
+            out.onCompleted();
             return;
         }
-        call.memory().setYieldsToOthers(!quota.covers(heldBytes));
-        long unsentBytes =
-                CallMemory.RESPONSE_COPIES * Math.min(layout.bytes(), StreamedMessage.PIECE_BYTES);
-        StreamedMessage message =
-                new StreamedMessage(
-                        layout,
-                        executor.readers().executor(),
-                        StoreReaders::statusOf,
-                        () -> call.execute(() -> onChunkEncoded(unsentBytes)));
-        message.sendTo(out);
-        chunk.advance.run();
-    }
-
-    /** From now on, the stream holds only the last piece. */
-    private void onChunkEncoded(long unsentBytes) {
-        call.memory().response().forceResize(unsentBytes);
-        share.resizeOrWait(unsentBytes);
-        reading = false;
+        remainingSpan = chunk.rest;
+        remainingLimit -= chunk.pairs.size();
+        count += chunk.pairs.size();
+        busy = false;
         readNextIfReady();
     }
 }

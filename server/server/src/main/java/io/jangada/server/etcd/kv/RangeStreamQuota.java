@@ -1,9 +1,7 @@
 package io.jangada.server.etcd.kv;
 
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,7 +13,7 @@ final class RangeStreamQuota {
     private final LongSupplier bytesMax;
 
     // Guarded by this.
-    private final LinkedHashSet<Share> waiters = new LinkedHashSet<>();
+    private final SequencedMap<Share, Long> waiters = new LinkedHashMap<>();
     private long usedBytes;
 
     RangeStreamQuota(LongSupplier bytesMax) {
@@ -23,7 +21,7 @@ final class RangeStreamQuota {
     }
 
     /**
-     * @param onGranted runs after a wait, on the thread that has made room; it must not block
+     * @param onGranted runs after a wait, under the quota's lock; it must only hand over
      */
     Share newShare(Runnable onGranted) {
         return new Share(onGranted);
@@ -34,22 +32,29 @@ final class RangeStreamQuota {
         return bytes <= bytesMax.getAsLong();
     }
 
-    private boolean fits(long growthBytes, long heldBytes) {
-        return usedBytes == heldBytes || covers(usedBytes + growthBytes);
+    /** Lets {@code share} hold {@code bytes}, if the others leave room for that. */
+    private boolean trySet(Share share, long bytes) {
+        long others = usedBytes - share.bytes;
+        if (bytes > share.bytes && others > 0 && !covers(others + bytes)) {
+            return false;
+        }
+        usedBytes = others + bytes;
+        share.bytes = bytes;
+        return true;
     }
 
-    private List<Share> serveWaiters() {
-        List<Share> granted = new ArrayList<>();
-        for (Iterator<Share> queue = waiters.iterator(); queue.hasNext(); ) {
-            Share next = queue.next();
-            if (!fits(next.wantedBytes, 0)) {
-                break;
-            }
-            queue.remove();
-            next.set(next.wantedBytes);
-            granted.add(next);
+    private synchronized boolean resize(Share share, long bytes) {
+        boolean resized = (bytes <= share.bytes || waiters.isEmpty()) && trySet(share, bytes);
+        if (!resized) {
+            trySet(share, 0);
+            waiters.put(share, bytes);
         }
-        return granted;
+        for (var next = waiters.firstEntry();
+                next != null && trySet(next.getKey(), next.getValue());
+                next = waiters.firstEntry()) {
+            waiters.pollFirstEntry().getKey().onGranted.run();
+        }
+        return resized;
     }
 
     /** What one stream holds. */
@@ -58,7 +63,7 @@ final class RangeStreamQuota {
 
         // Guarded by the quota.
         private long bytes;
-        private long wantedBytes;
+
         private boolean closed;
 
         private Share(Runnable onGranted) {
@@ -67,35 +72,17 @@ final class RangeStreamQuota {
 
         /** Returns false if the stream must drop its chunk and wait. Shrinking always succeeds. */
         boolean resizeOrWait(long newBytes) {
-            boolean resized;
-            List<Share> granted;
             synchronized (RangeStreamQuota.this) {
-                resized =
-                        closed
-                                || newBytes <= bytes
-                                || (waiters.isEmpty() && fits(newBytes - bytes, bytes));
-                set(resized && !closed ? newBytes : 0);
-                if (!resized) {
-                    wantedBytes = newBytes;
-                    waiters.add(this);
-                }
-                granted = serveWaiters();
+                return closed || resize(this, newBytes);
             }
-            granted.forEach(share -> share.onGranted.run());
-            return resized;
         }
 
         void close() {
             synchronized (RangeStreamQuota.this) {
                 closed = true;
                 waiters.remove(this);
+                resize(this, 0);
             }
-            resizeOrWait(0);
-        }
-
-        private void set(long newBytes) {
-            usedBytes += newBytes - bytes;
-            bytes = newBytes;
         }
     }
 }

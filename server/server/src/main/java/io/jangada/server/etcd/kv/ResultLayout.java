@@ -16,6 +16,8 @@ import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.server.etcd.rpc.HeaderField;
 import io.jangada.server.etcd.rpc.PairField;
 
+import org.jspecify.annotations.Nullable;
+
 import java.util.List;
 
 /** Describes the response to a result without loading its values. */
@@ -84,23 +86,21 @@ public final class ResultLayout {
         }
     }
 
-    /** Returns the layout of a stream's chunk: {@code rest}, which has no pairs, and these. */
-    static MessageLayout ofChunk(RangeResponse rest, List<KeyValue> pairs) {
+    /** Returns the layout of a stream's chunk. Only the last one has a header. */
+    static MessageLayout ofChunk(@Nullable HeaderField header, Result.RangeResult chunk) {
         ResultLayout response = new ResultLayout();
-        return response.layout.addMessage(
-                CHUNK,
-                () -> {
-                    if (rest.hasHeader()) {
-                        response.layout.add(HeaderField.of(rest.getHeader()));
-                    }
-                    response.addRange(pairs, rest.getMore(), rest.getCount());
-                });
+        return response.layout.addMessage(CHUNK, () -> response.addResult(header, chunk));
     }
 
-    private void addResult(HeaderField header, Result.Answer result) {
-        layout.add(header);
+    private void addResult(@Nullable HeaderField header, Result.Answer result) {
+        if (header != null) {
+            layout.add(header);
+        }
         switch (result) {
-            case Result.RangeResult range -> addRange(range.kvs(), range.more(), range.count());
+            case Result.RangeResult range -> {
+                addPairs(KVS, range.kvs());
+                layout.addNumber(MORE, range.more() ? 1 : 0).addNumber(COUNT, range.count());
+            }
             case Result.PutResult put -> {
                 if (put.prev() != null) {
                     addPairs(PREV_KV, List.of(put.prev()));
@@ -119,11 +119,6 @@ public final class ResultLayout {
             case Result.CompactResult _, Result.Done _ ->
                     throw new IllegalArgumentException("no key-value response for " + result);
         }
-    }
-
-    private void addRange(List<KeyValue> pairs, boolean more, long count) {
-        addPairs(KVS, pairs);
-        layout.addNumber(MORE, more ? 1 : 0).addNumber(COUNT, count);
     }
 
     private void addPairs(Field field, List<KeyValue> pairs) {

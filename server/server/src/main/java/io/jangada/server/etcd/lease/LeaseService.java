@@ -10,15 +10,21 @@ import io.jangada.api.etcdserverpb.LeaseLeasesRequest;
 import io.jangada.api.etcdserverpb.LeaseLeasesResponse;
 import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
 import io.jangada.api.etcdserverpb.LeaseRevokeResponse;
+import io.jangada.api.etcdserverpb.LeaseStatus;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.jangada.database.internal.timer.LeaseExpirer;
 import io.jangada.frontend.call.CallContext;
+import io.jangada.frontend.encoding.Field;
+import io.jangada.frontend.encoding.FieldWriter;
+import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.OpenCalls;
+import io.jangada.server.etcd.rpc.PreparedResponse;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.SessionRequest;
@@ -153,7 +159,7 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
             if (request.getKeys()) {
                 Runnable again = () -> respondWithTimeToLive(call, request, seconds, out);
                 new ResponseReservation(call, out, again)
-                        .sendOrReadAgain(LeaseListings.ofKeys(call, store, response.build()));
+                        .sendOrReadAgain(LeasedKeys.respond(call, store, response.build()));
                 return;
             }
         }
@@ -189,10 +195,33 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
                 call,
                 executor.guard().isEnabled() ? Arrays.stream(ids).boxed().toList() : List.of(),
                 store);
-        LeaseLeasesResponse head =
-                LeaseLeasesResponse.newBuilder()
-                        .setHeader(executor.header(store.revision()))
-                        .build();
-        reservation.sendOrReadAgain(LeaseListings.ofLeases(call, ids, head));
+        MessageLayout layout =
+                new MessageLayout()
+                        .add(executor.headerField(store.revision()))
+                        .addElements(ids.length, i -> new LeaseField(ids[i]));
+        reservation.sendOrReadAgain(
+                PreparedResponse.ofLoaded(call, layout, (long) Long.BYTES * ids.length));
+    }
+
+    /** An element of the list of all leases. */
+    private record LeaseField(long id) implements MessagePart {
+        private static final Field LEASES =
+                new Field(
+                        LeaseLeasesResponse.getDescriptor(),
+                        LeaseLeasesResponse.LEASES_FIELD_NUMBER);
+        private static final Field ID =
+                new Field(LeaseStatus.getDescriptor(), LeaseStatus.ID_FIELD_NUMBER);
+
+        @Override
+        public long bytes() {
+            return LEASES.sizeOfMessage(ID.sizeOfNumber(id));
+        }
+
+        @Override
+        public void writeTo(FieldWriter out) {
+            out.beginMessage(LEASES, ID.sizeOfNumber(id));
+            out.writeNumber(ID, id);
+            out.endMessage(LEASES);
+        }
     }
 }

@@ -2,11 +2,8 @@ package io.jangada.server.etcd.lock;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.v3electionpb.LeaderResponse;
-import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.frontend.memory.MemoryKind;
@@ -29,6 +26,7 @@ import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchDispatcher;
+import io.jangada.server.etcd.watch.WatchingCall;
 
 import org.jspecify.annotations.Nullable;
 
@@ -40,18 +38,14 @@ import java.util.function.Supplier;
  * client that reads slowly receives only the latest. Everything runs on the call's event loop,
  * except the range scan.
  */
-final class ElectionObserver implements WatchDispatcher.WatchingCall {
+final class ElectionObserver extends WatchingCall {
     /** A response exists as an object, and encoded for the socket. */
     private static final int RESPONSE_COPIES = 2;
 
     /** This object and its watcher, without the name. */
     private static final int OBSERVER_BYTES = 1 << 10;
 
-    private final RequestExecutor executor;
-    private final WatchDispatcher dispatcher;
-    private final ResponseStream<LeaderResponse> out;
     private final KeyRange keyRange;
-    private final CallContext call = CallContext.current();
 
     private Caller caller;
     private @Nullable CandidateListener listener;
@@ -60,7 +54,6 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     private @Nullable KeyValue leader;
 
     private @Nullable LeaderResponse unsent;
-    private boolean ended;
 
     /** The size of the response that the connection has not sent yet. */
     private int sentBytes;
@@ -79,36 +72,22 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
             WatchDispatcher dispatcher,
             StreamObserver<LeaderResponse> client,
             ByteString name) {
-        this.executor = executor;
-        this.dispatcher = dispatcher;
-        this.out = (ResponseStream<LeaderResponse>) client;
+        super(executor, dispatcher, client);
         this.keyRange = LockWaiter.keysUnder(name);
         this.caller = call.caller();
-        out.setOnReadyHandler(() -> call.execute(this::flush));
-        out.setOnCancelHandler(() -> call.execute(this::end));
-        dispatcher.register(this);
     }
 
     @Override
-    public void stop() {
-        call.execute(() -> fail(EtcdError.STOPPED));
-    }
-
-    @Override
-    public void checkPermissions() {
-        call.execute(this::enforcePermission);
-    }
-
-    /** Returns whether the caller may still observe the election, and ends the call if not. */
-    private boolean enforcePermission() {
+    protected void enforcePermissions() {
         Refusal refusal = executor.guard().checkExistingWatch(caller.name(), keyRange);
         if (refusal != null) {
-            fail(EtcdError.of(refusal));
+            fail(EtcdError.of(refusal).status());
         }
-        return refusal == null;
     }
 
     void start() {
+        open();
+        out.setOnReadyHandler(() -> call.execute(this::flush));
         // The request, both ends of the range and the leader's key each have the name.
         if (!call.memory()
                 .tryStayOpen(
@@ -128,7 +107,7 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         Supplier<Result.RangeResult> read = () -> readLeaderKey(executor, user, keyRange);
         executor.afterRead(
                 call,
-                this::fail,
+                error -> fail(error.status()),
                 () ->
                         StoreReaders.readThen(
                                 call, call.blockingExecutor(), read, this::watchFrom, this::fail));
@@ -164,19 +143,12 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         if (ended || wantedBytes > 0) {
             return;
         }
-        listener = new CandidateListener(found.revision() + 1);
-        dispatcher.watches().add(listener.watcher);
-        dispatcher.wake();
+        listener = new CandidateListener();
+        watch(List.of(new Watcher(keyRange, found.revision() + 1, listener).withoutPrevious()));
     }
 
     /** Watches the candidates' keys until the leader has to be read again. */
     private final class CandidateListener implements Watcher.Listener {
-        private final Watcher watcher;
-
-        private CandidateListener(long from) {
-            this.watcher = new Watcher(keyRange, from, this).withoutPrevious();
-        }
-
         @Override
         public boolean events(List<Event> events, long revision) {
             call.execute(() -> events.forEach(event -> onKeyChanged(this, event.kv(), revision)));
@@ -200,20 +172,20 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
     private void onKeyChanged(CandidateListener from, KeyValue kv, long revision) {
         KeyValue known = leader;
         boolean affectsLeader = known == null || known.key().equals(kv.key());
-        if (from != listener || !affectsLeader || !enforcePermission()) {
+        if (from != listener || !affectsLeader) {
             return;
         }
+        enforcePermissions();
         if (kv.isTombstone()) {
             restart(from);
-        } else {
+        } else if (!ended) {
             sendLeader(kv, revision);
         }
     }
 
     private void restart(CandidateListener from) {
         if (from == listener) {
-            listener = null;
-            dispatcher.watches().remove(from.watcher);
+            unwatch();
             readLeader();
         }
     }
@@ -266,30 +238,14 @@ final class ElectionObserver implements WatchDispatcher.WatchingCall {
         }
     }
 
-    private void fail(EtcdError error) {
-        fail(error.status());
-    }
-
-    private void fail(Status status) {
-        if (!ended) {
-            end();
-            out.onError(status.asRuntimeException());
-        }
-    }
-
-    private void end() {
-        ended = true;
+    @Override
+    protected void onEnded() {
         unsent = null;
-        dispatcher.unregister(this);
-        unwatch();
+        listener = null;
     }
 
     private void unwatch() {
-        CandidateListener last = listener;
-        if (last != null) {
-            listener = null;
-            dispatcher.watches().remove(last.watcher);
-            dispatcher.wake();
-        }
+        listener = null;
+        watch(List.of());
     }
 }

@@ -6,8 +6,6 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.database.lock.LockProtocol;
 import io.jangada.database.lock.PendingClaims;
-import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Event;
@@ -25,6 +23,7 @@ import io.jangada.server.etcd.rpc.ResponseMapper;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.watch.WatchDispatcher;
+import io.jangada.server.etcd.watch.WatchingCall;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +38,7 @@ import java.util.function.Consumer;
  * A Lock or Campaign call, which takes the steps of its {@link LockProtocol}. Everything runs on
  * the call's event loop, except the range scan.
  */
-final class LockWaiter implements WatchDispatcher.WatchingCall {
+final class LockWaiter extends WatchingCall {
     /**
      * The TTL of the lease that is granted when the request names none. That lease is never
      * renewed.
@@ -52,11 +51,8 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     /** This object, its protocol and its watchers, without the name and the value. */
     private static final int WAITER_BYTES = 1536;
 
-    private final RequestExecutor executor;
-    private final WatchDispatcher dispatcher;
     private final PendingClaims claims;
-    private final CallContext call = CallContext.current();
-    private final StreamObserver<?> out;
+
     private final ByteString name;
     private final @Nullable Value value;
     private final Consumer<Acquired> onAcquired;
@@ -70,8 +66,8 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     /** Whether a write of this call has been applied. */
     private boolean hasWritten;
 
-    private List<Watcher> watchers = List.of();
-    private boolean ended;
+    /** Whether the client has been told that it holds the lock. */
+    private boolean acquired;
 
     /**
      * The result of a call whose key has become the oldest.
@@ -95,20 +91,12 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
             ByteString name,
             @Nullable ByteString value,
             Consumer<Acquired> onAcquired) {
-        this.executor = executor;
-        this.dispatcher = dispatcher;
+        super(executor, dispatcher, out);
         this.claims = claims;
-        this.out = out;
+
         this.name = name;
         this.value = value == null ? null : Value.copyOf(value.asReadOnlyByteBuffer());
         this.onAcquired = onAcquired;
-        ((ResponseStream<?>) out).setOnCancelHandler(() -> call.execute(this::end));
-        dispatcher.register(this);
-    }
-
-    @Override
-    public void stop() {
-        call.execute(() -> fail(EtcdError.STOPPED.exception()));
     }
 
     /**
@@ -116,12 +104,13 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
      * others.
      */
     @Override
-    public void checkPermissions() {}
+    protected void enforcePermissions() {}
 
     /** Starts with the lease {@code leaseId}, or with a new lease if that is 0. */
     void start(long leaseId) {
+        open();
         if (!call.memory().tryStayOpen(heapBytes())) {
-            fail(OpenCalls.noRoom(call).asRuntimeException());
+            fail(OpenCalls.noRoom(call));
             return;
         }
         if (leaseId != 0) {
@@ -170,13 +159,10 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         switch (step) {
             case LockProtocol.Write write -> write(claims.track(write));
             case LockProtocol.Scan _ -> scan();
-            case LockProtocol.Wait wait -> watch(wait);
+            case LockProtocol.Wait wait -> await(wait);
             case LockProtocol.Grant grant -> grant(grant);
             case LockProtocol.Lost _ ->
-                    fail(
-                            Status.UNKNOWN
-                                    .withDescription("mutex: session is expired")
-                                    .asRuntimeException());
+                    fail(Status.UNKNOWN.withDescription("mutex: session is expired"));
             case LockProtocol.Withdraw withdrawal ->
                     LockWithdrawals.propose(executor.replica(), withdrawal);
             case LockProtocol.None _ -> {}
@@ -225,7 +211,7 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
                 () -> scanning.scan(executor.replica().store()),
                 position -> take(scanning.onScanned(position)),
                 status -> {
-                    fail(status.asRuntimeException());
+                    fail(status);
                     take(scanning.onScanFailed());
                 });
     }
@@ -233,17 +219,14 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     private void grant(LockProtocol.Grant grant) {
         // A waiter that has lost its permission meanwhile could not unlock.
         if (!mayStillWrite()) {
-            fail(EtcdError.PERMISSION_DENIED.exception());
+            fail(EtcdError.PERMISSION_DENIED.status());
             return;
         }
-        dispatcher.unregister(this);
         onAcquired.accept(
                 new Acquired(ResponseMapper.bytes(key), lease, grant.created(), grant.revision()));
         // A call that was cancelled first has sent no response, and no other can be cancelled.
-        if (((ResponseStream<?>) out).isCancelled()) {
-            end();
-        }
-        ended = true;
+        acquired = !out.isCancelled();
+        end();
     }
 
     /** The caller's login may be older than the latest change of any role. */
@@ -258,17 +241,15 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
                         == null;
     }
 
-    private void watch(LockProtocol.Wait wait) {
+    private void await(LockProtocol.Wait wait) {
         long from = wait.revision() + 1;
         Watcher.Listener listener = new ChangeListener();
-        watchers =
+        watch(
                 List.of(
                         new Watcher(KeyRange.of(wait.predecessor()), from, listener)
                                 .withoutPuts()
                                 .withoutPrevious(),
-                        new Watcher(KeyRange.of(key), from, listener).withoutPrevious());
-        watchers.forEach(dispatcher.watches()::add);
-        dispatcher.wake();
+                        new Watcher(KeyRange.of(key), from, listener).withoutPrevious()));
     }
 
     /** Waits for the deletion of the predecessor's key, or for any change of the call's own. */
@@ -287,16 +268,8 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
     }
 
     private void onChanged(boolean claimed) {
-        unwatch();
+        watch(List.of());
         take(protocol().onChanged(claimed));
-    }
-
-    private void unwatch() {
-        if (!watchers.isEmpty()) {
-            watchers.forEach(dispatcher.watches()::remove);
-            watchers = List.of();
-            dispatcher.wake();
-        }
     }
 
     /**
@@ -307,33 +280,21 @@ final class LockWaiter implements WatchDispatcher.WatchingCall {
         Status error = Status.fromThrowable(refused);
         if (hasWritten
                 && String.valueOf(error.getDescription()).startsWith(EtcdError.BEHIND.text())) {
-            fail(EtcdError.TIMED_OUT.exception()); // The client must not simply repeat the call.
+            fail(EtcdError.TIMED_OUT.status()); // The client must not simply repeat the call.
             return;
         }
         fail(
                 error.getCode() == Status.Code.NOT_FOUND
-                        ? Status.UNKNOWN
-                                .withDescription(error.getDescription())
-                                .asRuntimeException()
-                        : refused);
+                        ? Status.UNKNOWN.withDescription(error.getDescription())
+                        : error);
     }
 
-    private void fail(Throwable error) {
-        if (!ended) {
-            end();
-            out.onError(error);
-        }
-    }
-
-    /** Ends the call without the lock, so that later waiters do not wait for its key. */
-    private void end() {
-        if (ended) {
-            return;
-        }
-        ended = true;
-        dispatcher.unregister(this);
-        unwatch();
-        if (protocol != null) {
+    /**
+     * A call that ends without the lock withdraws, so that later waiters do not wait for its key.
+     */
+    @Override
+    protected void onEnded() {
+        if (protocol != null && !acquired) {
             take(protocol.end());
         }
     }

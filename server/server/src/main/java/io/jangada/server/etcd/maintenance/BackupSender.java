@@ -1,19 +1,22 @@
 package io.jangada.server.etcd.maintenance;
 
+import static java.util.Objects.requireNonNull;
+import static java.util.Objects.requireNonNullElse;
+
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.UnsafeByteOperations;
 
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
+import io.jangada.database.StoreImage;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
-import io.jangada.kv.engine.EngineException;
 import io.jangada.node.ImageOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.maintenance.BackupEncoder.EncodedBackup;
@@ -21,30 +24,38 @@ import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ReportedVersions;
-import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Streams backups to clients. Each backup reads a snapshot taken at its start, while writes
  * continue. It is sent as fast as the client reads, within a {@link BackupDiskLimit}.
  */
 final class BackupSender {
-    /** How often a backup that waits for its client checks the disk space that it holds. */
-    private static final Duration RESOURCE_CHECK_INTERVAL = Duration.ofMillis(100);
+    private static final System.Logger LOG = System.getLogger(BackupSender.class.getName());
+
+    /**
+     * How often a backup that is measured, or waits for its client, checks whether it may go on.
+     */
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
     /** The record that is being sent, and the next, which has shown that the page is full. */
     private static final int RECORDS_HELD = 2;
@@ -56,7 +67,7 @@ final class BackupSender {
     private final Consumer<Consumer<ImageOutcome>> snapshots;
     private final BackupEncoder encoder;
     private final BackupLimits limits;
-    private final BackupLog log;
+    private final UnaryOperator<String> logLine;
 
     /** The number of backups in progress. Atomic, because calls start on many event loops. */
     private final AtomicInteger inProgress = new AtomicInteger();
@@ -91,261 +102,177 @@ final class BackupSender {
 
     /**
      * @param snapshots requests a snapshot and passes the outcome to its argument, once
+     * @param logLine adds the member and its term to an event
      */
     BackupSender(
             Consumer<Consumer<ImageOutcome>> snapshots,
             BackupEncoder encoder,
             BackupLimits limits,
-            BackupLog log) {
+            UnaryOperator<String> logLine) {
         this.snapshots = snapshots;
         this.encoder = encoder;
         this.limits = limits;
-        this.log = log;
+        this.logLine = logLine;
     }
 
-    /**
-     * Starts a backup. Called on the connection's event loop; the work runs on the blocking
-     * executor.
-     */
+    /** Starts a backup. Called on the connection's event loop. */
     void send(BackupFormat format, ResponseStream<SnapshotResponse> out) {
         if (inProgress.incrementAndGet() > limits.backupsMax.getAsInt()) {
             inProgress.decrementAndGet();
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
             return;
         }
-        BackupTransfer transfer = new BackupTransfer(CallContext.current(), format, out);
-        out.setOnCancelHandler(transfer::wake);
-        out.setOnReadyHandler(transfer::wake);
-        snapshots.accept(transfer::onSnapshot);
+        BackupTransfer transfer = new BackupTransfer(format, out);
+        snapshots.accept(outcome -> {
+            BooleanSupplier overLimit = limits.disk.track();
+            Thread.ofPlatform()
+                    .name("jangada-backup")
+                    .daemon()
+                    .start(() -> transfer.run(outcome, overLimit));
+        });
     }
 
     /**
-     * One backup in progress. {@link #wake} schedules it on the blocking executor or, if it is
-     * already running, makes it run once more. The atomic counter thus ensures that one thread at a
-     * time works on it and that no wake-up is lost.
+     * One backup, on a thread that waits for the client. It reads on the blocking executor, which
+     * bounds the memory of all scans.
      */
     private final class BackupTransfer {
-        private final CallContext call;
-        private final Reservation records;
+        private final CallContext call = CallContext.current();
+        private final Reservation records = call.memory().newReservation(MemoryKind.RESPONSES);
         private final BackupFormat choice;
         private final ResponseStream<SnapshotResponse> out;
-        private final AtomicInteger wakes = new AtomicInteger();
-        private final ScheduledFuture<?> stallCheck;
-        private final ScheduledFuture<?> resourceCheck;
+        private final Semaphore wakes = new Semaphore(0);
+        private final AtomicLong sentChunks = new AtomicLong();
 
-        /** The answer to the request for a snapshot, until the backup has started from it. */
-        private volatile @Nullable ImageOutcome outcome;
+        /** What the log says if the backup is given up. */
+        private @Nullable String abortReason;
 
-        /** Frees what the backup holds. This and {@link #overLimit} hold on to the store. */
-        private Runnable release = () -> {};
+        private long checkedNanos = System.nanoTime();
 
-        private BooleanSupplier overLimit = () -> false;
+        /** Owned by the event loop; -1 before the first check for a stall. */
+        private long chunksAtLastCheck = -1;
 
-        /** What to send; null until the file is ready. The stall check reads it. */
-        private volatile @Nullable BackupStream stream;
-
-        private BackupLog.@Nullable Summary summary;
-
-        private final List<SnapshotResponse> batch = new ArrayList<>();
-        private boolean readAll;
-        private boolean ended;
-        private int wakesAtLastCheck;
-        private long chunks;
-        private long sentBytes;
-
-        /** The number of chunks sent, as published to the stall check. */
-        private volatile long sentChunks;
-
-        private long chunksAtLastCheck = -1; // no check has run yet
         private volatile boolean stalled;
 
-        BackupTransfer(
-                CallContext call, BackupFormat choice, ResponseStream<SnapshotResponse> out) {
-            this.call = call;
-            this.records = call.memory().newReservation(MemoryKind.RESPONSES);
+        BackupTransfer(BackupFormat choice, ResponseStream<SnapshotResponse> out) {
             this.choice = choice;
             this.out = out;
-            this.stallCheck = repeat(this::checkForStall, limits.stallCheckInterval);
-            this.resourceCheck = repeat(this::wake, RESOURCE_CHECK_INTERVAL);
+            out.setOnCancelHandler(wakes::release);
+            out.setOnReadyHandler(wakes::release);
         }
 
-        private ScheduledFuture<?> repeat(Runnable task, Duration interval) {
-            long millis = interval.toMillis();
-            return call.eventLoop()
-                    .scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
+        void run(ImageOutcome outcome, BooleanSupplier overLimit) {
+            try {
+                LOG.log(Level.INFO, transfer(outcome, () -> requireWanted(overLimit)));
+                out.onCompleted();
+            } catch (RuntimeException | OutOfMemoryError thrown) {
+                Throwable fault =
+                        thrown instanceof CompletionException
+                                ? requireNonNull(thrown.getCause())
+                                : thrown;
+                String reason = requireNonNullElse(abortReason, ExceptionMessages.describe(fault));
+                LOG.log(Level.WARNING, logLine.apply("aborted a backup") + ": " + reason);
+                out.onError(StoreReaders.statusOf(fault).asRuntimeException());
+            }
+        }
+
+        /** Returns the line for the log. */
+        private String transfer(ImageOutcome outcome, Runnable check) {
+            try {
+                StoreImage store = StoreHasher.snapshotOf(outcome).store();
+                long index = ((ImageOutcome.Taken) outcome).index();
+                check.run();
+                EncodedBackup backup =
+                        read(() -> encoder.encode(choice, index, store, () -> runIfDue(check)));
+                long bytes = sendAll(read(backup.streams()), check);
+                String event =
+                        "sent a backup of revision " + store.revision() + " at index " + index;
+                return logLine.apply(event) + ": " + bytes + " bytes in format " + backup.format();
+            } finally {
+                inProgress.decrementAndGet();
+                if (outcome instanceof ImageOutcome.Taken taken) {
+                    taken.image().close();
+                }
+            }
+        }
+
+        private long sendAll(BackupStream file, Runnable check) {
+            long millis = limits.stallCheckInterval.toMillis();
+            Future<?> stallChecks =
+                    call.eventLoop()
+                            .scheduleWithFixedDelay(
+                                    this::checkForStall, millis, millis, TimeUnit.MILLISECONDS);
+            try {
+                long bytes = 0;
+                List<SnapshotResponse> batch;
+                do {
+                    batch = read(() -> readBatch(file));
+                    for (check.run(); !batch.isEmpty() && !out.isReady(); check.run()) {
+                        boolean _ =
+                                Uninterruptibles.tryAcquireUninterruptibly(wakes, CHECK_INTERVAL);
+                    }
+                    wakes.drainPermits();
+                    sentChunks.addAndGet(batch.size());
+                    batch.forEach(out::onNext);
+                    bytes += batch.stream().mapToLong(each -> each.getBlob().size()).sum();
+                } while (batch.size() == limits.batchChunks);
+                return bytes;
+            } finally {
+                stallChecks.cancel(false);
+            }
+        }
+
+        private <T> T read(Supplier<T> work) {
+            return CompletableFuture.supplyAsync(work, call.blockingExecutor()).join();
+        }
+
+        private List<SnapshotResponse> readBatch(BackupStream file) {
+            List<SnapshotResponse> batch = new ArrayList<>();
+            Bytes chunk;
+            while (batch.size() < limits.batchChunks && (chunk = file.next()) != null) {
+                records.forceResize(
+                        (long) CHUNK_COST_BYTES * limits.batchChunks
+                                + RECORDS_HELD * HeapCost.ofArray(file.currentRecordBytes()));
+                batch.add(
+                        SnapshotResponse.newBuilder()
+                                .setRemainingBytes(file.remainingBytes())
+                                .setBlob(UnsafeByteOperations.unsafeWrap(chunk.buffer()))
+                                .setVersion(ReportedVersions.STORAGE)
+                                .build());
+            }
+            return batch;
         }
 
         private void checkForStall() {
-            if (stream == null) {
-                return; // The client is waiting for the server.
-            }
+            long chunks = sentChunks.get();
             if (chunksAtLastCheck >= 0
-                    && sentChunks - chunksAtLastCheck < limits.chunksPerIntervalMin) {
+                    && chunks - chunksAtLastCheck < limits.chunksPerIntervalMin) {
                 stalled = true;
-                wake();
             }
-            chunksAtLastCheck = sentChunks;
+            chunksAtLastCheck = chunks;
         }
 
-        void onSnapshot(ImageOutcome taken) {
-            overLimit = limits.disk.track();
-            outcome = taken;
-            wake();
-        }
-
-        void wake() {
-            if (wakes.getAndIncrement() == 0) {
-                call.blockingExecutor().execute(this::work);
+        /** Measuring reports each record, and a check may ask the file system. */
+        private void runIfDue(Runnable check) {
+            if (System.nanoTime() - checkedNanos >= CHECK_INTERVAL.toNanos()) {
+                check.run();
+                checkedNanos = System.nanoTime();
             }
         }
 
-        private void work() {
-            int seenWakes;
-            do {
-                seenWakes = wakes.get();
-                if (!ended) {
-                    step();
-                }
-            } while (wakes.addAndGet(-seenWakes) != 0);
-        }
-
-        private void step() {
-            try {
-                // Wait for the snapshot: it must be closed even if the client left.
-                ImageOutcome arrived = outcome;
-                if (arrived != null) {
-                    outcome = null;
-                    start(arrived);
-                }
-                BackupStream source = stream;
-                while (source != null && !abortIfAbandoned()) {
-                    if (!readAll && batch.size() < limits.batchChunks) {
-                        readChunk(source);
-                    } else if (out.isReady()) {
-                        sendBatch();
-                    } else {
-                        break;
-                    }
-                }
-            } catch (CancellationException _) {
-                // The backup was aborted while it was measured.
-            } catch (StatusRuntimeException refused) {
-                abort(refused, String.valueOf(refused.getStatus().getDescription()));
-            } catch (EngineException unreadable) {
-                abort(
-                        StoreReaders.statusOf(unreadable).asRuntimeException(),
-                        ExceptionMessages.describe(unreadable));
-            } catch (RuntimeException fault) {
-                // A bug or an unreadable file must not leave the client waiting forever.
-                System.getLogger(BackupSender.class.getName())
-                        .log(System.Logger.Level.ERROR, "sending a backup failed", fault);
-                String cause = ExceptionMessages.describe(fault);
-                abort(
-                        Status.INTERNAL
-                                .withDescription("the backup failed: " + cause)
-                                .asRuntimeException(),
-                        cause);
-            }
-        }
-
-        private void start(ImageOutcome arrived) {
-            switch (arrived) {
-                case ImageOutcome.Refused(var reason) -> throw EtcdError.of(reason).exception();
-                case ImageOutcome.Taken(var index, ServerSnapshot taken) -> {
-                    release = taken::close;
-                    if (!abortIfAbandoned()) {
-                        EncodedBackup backup =
-                                encoder.encode(
-                                        choice, index, taken.store(), this::requireNotAbandoned);
-                        summary =
-                                new BackupLog.Summary(
-                                        backup.format(), index, taken.store().revision());
-                        stream = backup.streams().get();
-                    }
-                }
-                case ImageOutcome.Taken _, ImageOutcome.None _ ->
-                        throw new IllegalStateException(
-                                "expected a snapshot of the store, got " + arrived);
-            }
-        }
-
-        /** Called for each record, so it checks only after a wake-up, as the timer causes them. */
-        private void requireNotAbandoned() {
-            int seenWakes = wakes.get();
-            boolean woken = seenWakes != wakesAtLastCheck;
-            wakesAtLastCheck = seenWakes;
-            if (woken && abortIfAbandoned()) {
-                throw new CancellationException();
-            }
-        }
-
-        /** Ends the backup if it must not go on, and returns whether it has ended. */
-        private boolean abortIfAbandoned() {
-            if (ended) {
-                return true;
-            }
+        private void requireWanted(BooleanSupplier overLimit) {
             if (out.isCancelled()) {
-                end();
-                log.aborted("the client cancelled the call");
+                throw abort(Status.CANCELLED, "the client cancelled the call");
             } else if (stalled) {
-                abort(EtcdError.SNAPSHOT_STUCK.exception(), "the client read too slowly");
+                throw abort(EtcdError.SNAPSHOT_STUCK.status(), "the client read too slowly");
             } else if (overLimit.getAsBoolean()) {
-                abort(EtcdError.SNAPSHOT_KEEPS_DISK.exception(), BackupDiskLimit.REASON);
-            }
-            return ended;
-        }
-
-        private void readChunk(BackupStream source) {
-            Bytes chunk = source.next();
-            if (chunk == null) {
-                readAll = true;
-                return;
-            }
-            records.forceResize(
-                    (long) CHUNK_COST_BYTES * limits.batchChunks
-                            + RECORDS_HELD * HeapCost.ofArray(source.currentRecordBytes()));
-            sentBytes += chunk.size();
-            batch.add(
-                    SnapshotResponse.newBuilder()
-                            .setRemainingBytes(source.remainingBytes())
-                            .setBlob(UnsafeByteOperations.unsafeWrap(chunk.buffer()))
-                            .setVersion(ReportedVersions.STORAGE)
-                            .build());
-        }
-
-        private void sendBatch() {
-            chunks += batch.size();
-            sentChunks = chunks;
-            batch.forEach(out::onNext);
-            batch.clear();
-            if (readAll) {
-                log.sent(Objects.requireNonNull(summary), sentBytes);
-                end();
-                out.onCompleted();
+                throw abort(EtcdError.SNAPSHOT_KEEPS_DISK.status(), BackupDiskLimit.REASON);
             }
         }
 
-        private void abort(StatusRuntimeException error, String reason) {
-            if (ended) {
-                return;
-            }
-            end();
-            log.aborted(reason);
-            if (!out.isCancelled()) {
-                out.onError(error);
-            }
-        }
-
-        private void end() {
-            ended = true;
-            stallCheck.cancel(false);
-            resourceCheck.cancel(false);
-            stream = null;
-            batch.clear();
-            inProgress.decrementAndGet();
-            release.run();
-            release = () -> {};
-            overLimit = () -> false;
+        private RuntimeException abort(Status status, String reason) {
+            abortReason = reason;
+            return status.asRuntimeException();
         }
     }
 }

@@ -9,12 +9,11 @@ import io.jangada.api.health.HealthGrpc;
 import io.jangada.api.health.HealthListRequest;
 import io.jangada.api.health.HealthListResponse;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.call.ResponseStream;
 import io.jangada.server.etcd.state.EtcdError;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * gRPC's standard health service. It reports only the server as a whole, under the empty service
@@ -23,38 +22,15 @@ import java.util.concurrent.Executor;
  * <p>Each watcher reads the current status on its own event loop, so it sees changes in order.
  */
 public final class HealthService implements HealthGrpc.AsyncService {
-    private final Set<HealthWatcher> watchers = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> watchers = ConcurrentHashMap.newKeySet();
     private volatile ServingStatus status = ServingStatus.NOT_SERVING;
-
-    /** One Watch call. Owned by its event loop. */
-    private final class HealthWatcher {
-        private final StreamObserver<HealthCheckResponse> out;
-        private final Executor loop;
-        private ServingStatus lastSent = ServingStatus.UNKNOWN;
-
-        HealthWatcher(StreamObserver<HealthCheckResponse> out, Executor loop) {
-            this.out = out;
-            this.loop = loop;
-        }
-
-        void sendIfChanged() {
-            ServingStatus now = status;
-            if (now != lastSent) {
-                lastSent = now;
-                out.onNext(response(now));
-            }
-        }
-    }
 
     /** Sets whether this server reports that it is serving, and notifies the watchers. */
     public void setServing(boolean serving) {
         ServingStatus next = serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
-        if (next == status) {
-            return;
-        }
-        status = next;
-        for (HealthWatcher watcher : watchers) {
-            watcher.loop.execute(watcher::sendIfChanged);
+        if (next != status) {
+            status = next;
+            watchers.forEach(Runnable::run);
         }
     }
 
@@ -82,11 +58,18 @@ public final class HealthService implements HealthGrpc.AsyncService {
         } else if (!request.getService().isEmpty()) {
             out.onNext(response(ServingStatus.SERVICE_UNKNOWN));
         } else {
-            HealthWatcher watcher = new HealthWatcher(out, call);
+            AtomicReference<ServingStatus> lastSent = new AtomicReference<>(ServingStatus.UNKNOWN);
+            Runnable sendIfChanged =
+                    () -> {
+                        ServingStatus now = status;
+                        if (lastSent.getAndSet(now) != now) {
+                            out.onNext(response(now));
+                        }
+                    };
+            Runnable watcher = () -> call.execute(sendIfChanged);
             watchers.add(watcher);
-            ((ResponseStream<HealthCheckResponse>) out)
-                    .setOnCancelHandler(() -> watchers.remove(watcher));
-            watcher.sendIfChanged();
+            call.whenEnded(() -> watchers.remove(watcher));
+            sendIfChanged.run();
         }
     }
 

@@ -1,11 +1,11 @@
 package io.jangada.server.etcd.maintenance;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.AlarmRequest;
 import io.jangada.api.etcdserverpb.AlarmResponse;
-import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.api.etcdserverpb.DefragmentRequest;
 import io.jangada.api.etcdserverpb.DefragmentResponse;
 import io.jangada.api.etcdserverpb.DowngradeInfo;
@@ -29,10 +29,8 @@ import io.jangada.backup.BackupFormat;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ResponseStream;
-import io.jangada.kv.Disarm;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
-import io.jangada.kv.auth.Caller;
 import io.jangada.node.Reason;
 import io.jangada.node.TransferOutcome;
 import io.jangada.raft.Refusal;
@@ -44,9 +42,11 @@ import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.HistoryAlarms;
 import io.jangada.server.etcd.state.MemberHealth;
+import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.ReadinessText;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
+import io.jangada.server.etcd.state.StoreEventLog;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +55,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** etcd's Maintenance service: status, alarms, backups, hashes and leadership transfer. */
 public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
@@ -64,7 +65,7 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     private final BackupSender backups;
     private final BackupFormat backupFormat;
     private final StoreHasher hasher;
-    private final CorruptAlarms corruptAlarms;
+    private final Alarms alarms;
 
     public MaintenanceService(
             RequestExecutor executor, StopAdvisor stopAdvisor, BackupFormat format, Path storeDir) {
@@ -78,17 +79,23 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
                         BackupSender.BackupLimits.standard(
                                 BackupDiskLimit.standard(replica::store, storeDir),
                                 () -> replica.store().engine().hasOversizedKeys()),
-                        BackupLog.of(replica));
+                        this::logLine);
         this.backupFormat = format;
         this.hasher = new StoreHasher(replica::snapshot);
-        this.corruptAlarms = new CorruptAlarms(executor, replica);
+        this.alarms = new Alarms(executor, replica);
+    }
+
+    private String logLine(String event) {
+        MemberView.MemberInfo self = replica.memberView().entry(replica.self());
+        String member = StoreEventLog.label(self == null ? "" : self.name(), replica.self());
+        return member + " " + event + " in term " + replica.status().currentTerm();
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> out) {
         OptionalLong toStop = StatusStopCheck.memberOf(request);
         if (toStop.isEmpty()) {
-            respondStatus(out, currentStatus());
+            executor.respond(out, currentStatus().build());
             return;
         }
         if (toStop.getAsLong() == 0) {
@@ -99,17 +106,12 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
                         .ask(CallContext.current().caller(), new ServerId(toStop.getAsLong()))
                         .thenAcceptAsync(
                                 answer ->
-                                        respondStatus(
+                                        executor.respond(
                                                 out,
                                                 currentStatus()
-                                                        .mergeUnknownFields(answer.toFields())),
+                                                        .mergeUnknownFields(answer.toFields())
+                                                        .build()),
                                 CallContext.current());
-    }
-
-    private static void respondStatus(
-            StreamObserver<StatusResponse> out, StatusResponse.Builder status) {
-        out.onNext(status.build());
-        out.onCompleted();
     }
 
     private StatusResponse.Builder currentStatus() {
@@ -117,7 +119,6 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
         ServerId leader = status.leader();
         StatusResponse.Builder answer =
                 StatusResponse.newBuilder()
-                        .setHeader(executor.header())
                         .setVersion(ReportedVersions.SERVER)
                         .setStorageVersion(ReportedVersions.STORAGE)
                         .setDbSize(replica.storeBytes())
@@ -153,12 +154,12 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
             }
         }
         MemberHealth health = replica.health();
-        List<String> alarms =
+        List<String> raised =
                 replica.historyAlarms().current().stream().map(HistoryAlarms.Alarm::text).toList();
-        answer.addAllErrors(alarms);
+        answer.addAllErrors(raised);
         String unready =
                 health.readiness().isReady() ? null : ReadinessText.describe(health.readiness());
-        if (unready != null && !health.electing() && !alarms.contains(unready)) {
+        if (unready != null && !health.electing() && !raised.contains(unready)) {
             answer.addErrors("not ready: " + unready);
         }
         if (health.alarms().contains(MemberHealth.NOSPACE)) {
@@ -269,97 +270,30 @@ public final class MaintenanceService implements MaintenanceGrpc.AsyncService {
     @Override
     public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> out) {
         switch (request.getAction()) {
-            case GET ->
-                    executor.afterRead(
-                            out, () -> executor.respond(out, listAlarms(request.getAlarm())));
-            case DEACTIVATE -> disarm(request, out);
+            case GET -> executor.afterRead(out, () -> alarms.list(request.getAlarm(), out));
+            case DEACTIVATE -> alarms.disarm(request, out);
             // Raising an alarm is not supported: both kinds follow from the store itself.
             case ACTIVATE, UNRECOGNIZED -> MaintenanceGrpc.AsyncService.super.alarm(request, out);
         }
     }
 
-    private AlarmResponse listAlarms(AlarmType type) {
-        boolean full = type != AlarmType.CORRUPT && replica.isFull();
-        return noSpaceAlarm(full, replica.self().value())
-                .addAllAlarms(type == AlarmType.NOSPACE ? List.of() : corruptAlarms.list(0))
-                .build();
-    }
-
-    /**
-     * The log command clears NOSPACE unconditionally, so it is proposed only for a request that
-     * names that alarm. A request that names no alarm changes nothing and returns none, as in etcd.
-     */
-    private void disarm(AlarmRequest request, StreamObserver<AlarmResponse> out) {
-        long member = request.getMemberID();
-        if (request.getAlarm() == AlarmType.CORRUPT) {
-            corruptAlarms.disarm(member, out);
-            return;
-        }
-        if (namesNoSpaceAlarm(request)) {
-            boolean full = replica.isFull();
-            long owner = member == 0 ? replica.self().value() : member;
-            executor.propose(new Disarm(), out, noSpaceAlarm(full, owner).build());
-            return;
-        }
-        Caller caller = CallContext.current().caller();
-        executor.afterRead(
-                out,
-                () -> {
-                    EtcdError.throwIfRefused(executor.guard().checkRoot(caller));
-                    executor.respond(out, AlarmResponse.getDefaultInstance());
-                });
-    }
-
-    /** Each member reports the one replicated alarm under its own ID; ID 0 means all members. */
-    private boolean namesNoSpaceAlarm(AlarmRequest request) {
-        boolean noSpace = request.getAlarm() == AlarmType.NOSPACE;
-        if (request.getMemberID() == 0) {
-            return noSpace || request.getAlarm() == AlarmType.NONE;
-        }
-        return noSpace && replica.memberView().entry(new ServerId(request.getMemberID())) != null;
-    }
-
-    private static AlarmResponse.Builder noSpaceAlarm(boolean raised, long member) {
-        AlarmResponse.Builder alarms = AlarmResponse.newBuilder();
-        if (raised) {
-            alarms.addAlarmsBuilder().setMemberID(member).setAlarm(AlarmType.NOSPACE);
-        }
-        return alarms;
-    }
-
     @Override
     public void hash(HashRequest request, StreamObserver<HashResponse> out) {
-        computeHash(
-                0,
-                out,
-                (hash, _, snapshot) ->
-                        HashResponse.newBuilder()
-                                .setHeader(executor.header(snapshot.revision()))
-                                .setHash(hash)
-                                .build());
+        computeHash(0, out, all -> HashResponse.newBuilder().setHash(all.getHash()).build());
     }
 
     @Override
     public void hashKV(HashKVRequest request, StreamObserver<HashKVResponse> out) {
-        computeHash(
-                request.getRevision(),
-                out,
-                (hash, hashRevision, snapshot) ->
-                        HashKVResponse.newBuilder()
-                                .setHeader(executor.header(snapshot.revision()))
-                                .setHash(hash)
-                                .setCompactRevision(snapshot.compactRevision())
-                                .setHashRevision(hashRevision)
-                                .build());
+        computeHash(request.getRevision(), out, hash -> hash);
     }
 
-    private <T> void computeHash(
-            long revision, StreamObserver<T> out, StoreHasher.Responder<T> responder) {
+    private <T extends Message> void computeHash(
+            long revision, StreamObserver<T> out, Function<HashKVResponse, T> body) {
         hasher.hash(
                 revision,
                 CallContext.current().blockingExecutor(),
                 (ResponseStream<T>) out,
-                responder);
+                hash -> executor.respond(out, hash.getHeader().getRevision(), body.apply(hash)));
     }
 
     /** Does nothing: the store gives its space back by itself after a compaction. */

@@ -1,17 +1,15 @@
 package io.jangada.server.etcd.maintenance;
 
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.jangada.api.etcdserverpb.HashKVResponse;
+import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.database.StoreImage;
 import io.jangada.frontend.call.ResponseStream;
-import io.jangada.kv.engine.EngineException;
 import io.jangada.node.ImageOutcome;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.ServerStateMachine.ServerSnapshot;
-import io.jangada.transport.internal.text.ExceptionMessages;
 
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
@@ -24,11 +22,6 @@ final class StoreHasher {
     /** Each holds a thread of the blocking executor, a read-ahead buffer and one value. */
     static final int HASHES_MAX = 8;
 
-    /** Builds the response of a call. */
-    interface Responder<T> {
-        T response(int hash, long hashRevision, StoreImage snapshot);
-    }
-
     private final Consumer<Consumer<ImageOutcome>> snapshots;
     private final Semaphore permits = new Semaphore(HASHES_MAX);
 
@@ -39,38 +32,31 @@ final class StoreHasher {
         this.snapshots = snapshots;
     }
 
-    /** Hashes the store up to {@code revision}, or all of it for 0, on {@code blocking}. */
-    <T> void hash(long revision, Executor blocking, ResponseStream<T> out, Responder<T> responder) {
+    /**
+     * Hashes the store up to {@code revision}, or all of it for 0, on {@code blocking}.
+     *
+     * @param respond gets a response whose header has only the revision
+     */
+    void hash(
+            long revision,
+            Executor blocking,
+            ResponseStream<?> out,
+            Consumer<HashKVResponse> respond) {
         if (!permits.tryAcquire()) {
             out.onError(EtcdError.TOO_MANY_REQUESTS.exception());
             return;
         }
-        snapshots.accept(
-                outcome -> blocking.execute(() -> respond(outcome, revision, out, responder)));
+        snapshots.accept(outcome ->
+                blocking.execute(() -> {
+                    try {
+                        respond.accept(compute(outcome, revision, out));
+                    } catch (RuntimeException | OutOfMemoryError fault) {
+                        out.onError(StoreReaders.statusOf(fault).asRuntimeException());
+                    }
+                }));
     }
 
-    private <T> void respond(
-            ImageOutcome outcome, long revision, ResponseStream<T> out, Responder<T> responder) {
-        try {
-            out.onNext(compute(outcome, revision, out, responder));
-            out.onCompleted();
-        } catch (CancellationException _) {
-            // The client has left.
-        } catch (StatusRuntimeException refused) {
-            out.onError(refused);
-        } catch (EngineException unreadable) {
-            out.onError(StoreReaders.statusOf(unreadable).asRuntimeException());
-        } catch (RuntimeException fault) {
-            out.onError(
-                    Status.INTERNAL
-                            .withDescription(
-                                    "the hash failed: " + ExceptionMessages.describe(fault))
-                            .asRuntimeException());
-        }
-    }
-
-    private <T> T compute(
-            ImageOutcome outcome, long revision, ResponseStream<T> out, Responder<T> responder) {
+    private HashKVResponse compute(ImageOutcome outcome, long revision, ResponseStream<?> out) {
         try (ServerSnapshot snapshot = snapshotOf(outcome)) {
             StoreImage store = snapshot.store();
             long hashRevision = revision <= 0 ? store.revision() : revision;
@@ -81,14 +67,18 @@ final class StoreHasher {
                     || store.histories().gapAt(hashRevision) != null) {
                 throw EtcdError.COMPACTED.exception();
             }
-            int hash = store.hash(hashRevision, () -> requireNotCancelled(out));
-            return responder.response(hash, hashRevision, store);
+            return HashKVResponse.newBuilder()
+                    .setHeader(ResponseHeader.newBuilder().setRevision(store.revision()))
+                    .setHash(store.hash(hashRevision, () -> requireNotCancelled(out)))
+                    .setCompactRevision(store.compactRevision())
+                    .setHashRevision(hashRevision)
+                    .build();
         } finally {
             permits.release();
         }
     }
 
-    private static ServerSnapshot snapshotOf(ImageOutcome outcome) {
+    static ServerSnapshot snapshotOf(ImageOutcome outcome) {
         return switch (outcome) {
             case ImageOutcome.Taken(var _, ServerSnapshot snapshot) -> snapshot;
             case ImageOutcome.Refused(var reason) -> throw EtcdError.of(reason).exception();
@@ -100,7 +90,7 @@ final class StoreHasher {
 
     private static void requireNotCancelled(ResponseStream<?> out) {
         if (out.isCancelled()) {
-            throw new CancellationException();
+            throw Status.CANCELLED.asRuntimeException();
         }
     }
 }

@@ -16,8 +16,8 @@ public final class WriteBudgets {
     public static final long SCANNED_KEYS_MAX = 1 << 24;
 
     /**
-     * A result may always have this many keys, and {@link ResultSizeLimits#INLINE_BYTES_MAX},
-     * however little memory is free. Every member therefore builds a result that a session caches.
+     * A result may always have this many keys, and {@link ResultBudgets#INLINE_BYTES_MAX}, however
+     * little memory is free. Every member therefore builds a result that a session caches.
      */
     public static final long GUARANTEED_KEYS = DatabaseResultCodec.PAIRS_MAX;
 

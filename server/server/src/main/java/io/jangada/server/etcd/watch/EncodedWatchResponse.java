@@ -4,16 +4,25 @@ import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
 
 import io.jangada.api.etcdserverpb.WatchResponse;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.frontend.memory.Reservation;
+import io.jangada.kv.Event;
+import io.jangada.server.etcd.rpc.EventField;
+import io.jangada.server.etcd.rpc.HeaderField;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -29,8 +38,12 @@ final class EncodedWatchResponse {
     private static final ByteString FRAGMENT_FIELD =
             WatchResponse.newBuilder().setFragment(true).build().toByteString();
 
+    /** The encoded fields that precede the watch ID. */
     private final ByteString header;
+
+    /** Those that follow it. */
     private final ByteString body;
+
     private final int events;
 
     // Owned by the watch thread.
@@ -41,12 +54,7 @@ final class EncodedWatchResponse {
 
     private final AtomicInteger holders = new AtomicInteger();
 
-    /**
-     * @param header the encoded field that precedes the watch ID
-     * @param body the encoded fields that follow it
-     * @param events the number of events in the response
-     */
-    EncodedWatchResponse(ByteString header, ByteString body, int events) {
+    private EncodedWatchResponse(ByteString header, ByteString body, int events) {
         this.header = header;
         this.body = body;
         this.events = events;
@@ -64,25 +72,56 @@ final class EncodedWatchResponse {
                 response.getEventsCount());
     }
 
-    ByteString header() {
-        return header;
+    static EncodedWatchResponse of(HeaderField header, List<Event> events) {
+        MessageLayout body =
+                new MessageLayout().addElements(events.size(), i -> new EventField(events.get(i)));
+        return new EncodedWatchResponse(encode(header), encode(body), events.size());
     }
 
-    ByteString body() {
-        return body;
+    private static ByteString encode(MessagePart fields) {
+        return UnsafeByteOperations.unsafeWrap(MessageEncoder.toProtobuf(fields));
     }
 
     int events() {
         return events;
     }
 
-    /** Returns the encoded size without a watch ID. */
-    int bytes() {
-        return header.size() + body.size();
+    /** Returns the size of the message for the watcher {@code id}. */
+    int bytes(long id) {
+        return header.size()
+                + body.size()
+                + (id == 0
+                        ? 0
+                        : CodedOutputStream.computeInt64Size(
+                                WatchResponse.WATCH_ID_FIELD_NUMBER, id));
+    }
+
+    /** Returns that message with its gRPC prefix, without a copy of long events. */
+    ByteString frame(long id) {
+        ByteBuffer head =
+                ByteBuffer.allocate(MessageEncoder.GRPC_PREFIX_BYTES + bytes(id) - body.size());
+        header.copyTo(head.put((byte) 0).putInt(bytes(id)));
+        if (id != 0) {
+            WatchResponse.newBuilder().setWatchId(id).build().toByteString().copyTo(head);
+        }
+        return UnsafeByteOperations.unsafeWrap(head.array()).concat(body);
+    }
+
+    /** Returns that message as an object. */
+    WatchResponse decode(long id) {
+        try {
+            return WatchResponse.newBuilder()
+                    .mergeFrom(header)
+                    .mergeFrom(body)
+                    .setWatchId(id)
+                    .build();
+        } catch (InvalidProtocolBufferException impossible) {
+            throw new UncheckedIOException("this member encoded a malformed response", impossible);
+        }
     }
 
     long heapBytes() {
-        return OVERHEAD_BYTES + HeapCost.ofArray(bytes());
+        return OVERHEAD_BYTES + HeapCost.ofArray(bytes(0));
     }
 
     /** Takes over the memory for this response, and makes the caller its first holder. */
@@ -110,11 +149,14 @@ final class EncodedWatchResponse {
     }
 
     /**
-     * Cuts a response with only events into fragments, which share its bytes. Each is smaller than
-     * {@code bytesMax}, unless it has only one event.
+     * Cuts a response with only events into the messages for the watcher {@code id}, which share
+     * its bytes. Each is smaller than {@code bytesMax}, unless it has only one event.
      */
-    List<EncodedWatchResponse> fragments(long bytesMax) {
-        long room = bytesMax - header.size() - FRAGMENT_FIELD.size();
+    List<EncodedWatchResponse> fragments(long id, long bytesMax) {
+        if (bytes(0) < bytesMax) {
+            return List.of(this);
+        }
+        long room = bytesMax - (bytes(id) - body.size()) - FRAGMENT_FIELD.size();
         List<EncodedWatchResponse> fragments = new ArrayList<>();
         CodedInputStream in = body.newCodedInput();
         int start = 0;
@@ -139,16 +181,6 @@ final class EncodedWatchResponse {
             return in.getTotalBytesRead();
         } catch (IOException impossible) {
             throw new UncheckedIOException("this member encoded a malformed event", impossible);
-        }
-    }
-
-    /** Decodes the response, which has no watch ID. */
-    WatchResponse decode() {
-        try {
-            return WatchResponse.newBuilder().mergeFrom(header).mergeFrom(body).build();
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException(
-                    "cannot decode a watch response that this member encoded", impossible);
         }
     }
 }

@@ -3,6 +3,8 @@ package io.jangada.server.etcd.watch;
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.encoding.MessageLayout;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.kv.watch.StoredEvents;
 import io.jangada.server.etcd.rpc.EventField;
@@ -32,8 +34,8 @@ final class LargeWatchResponse implements AutoCloseable {
 
     private volatile boolean closed;
 
-    private StoredEvents.@Nullable Cursor measuring;
-    private StoredEvents.@Nullable Cursor loading;
+    private final StoredEvents.Cursor measuring;
+    private final StoredEvents.Cursor loading;
 
     /** The number of events in the messages that are measured. */
     private long measured;
@@ -50,9 +52,8 @@ final class LargeWatchResponse implements AutoCloseable {
      * One message.
      *
      * @param events the number of its events
-     * @param last whether it completes the response
      */
-    record Part(MessageLayout layout, int events, boolean last) {}
+    record Part(MessageLayout layout, int events) {}
 
     /**
      * @param head the response without its events
@@ -61,6 +62,8 @@ final class LargeWatchResponse implements AutoCloseable {
      */
     LargeWatchResponse(StoredEvents events, WatchResponse head, long fragmentBytesMax) {
         this.events = events;
+        this.measuring = events.cursor();
+        this.loading = events.cursor();
         this.head = head;
         this.fragmentBytesMax = fragmentBytesMax;
     }
@@ -79,9 +82,7 @@ final class LargeWatchResponse implements AutoCloseable {
     }
 
     private @Nullable Part measure() {
-        if (measuring == null) {
-            measuring = events.cursor();
-        }
+
         WatchResponse fragment = head.toBuilder().setFragment(true).build();
         long room = fragmentBytesMax - fragment.getSerializedSize();
         for (int step = 0; step < EVENTS_PER_STEP; step++) {
@@ -109,18 +110,36 @@ final class LargeWatchResponse implements AutoCloseable {
                 new MessageLayout()
                         .addFields(fields)
                         .addMeasured(count, _ -> read(this::loadNext), bytes, eventBytesMax);
-        Part part = new Part(layout, count, measured == events.size());
+        Part part = new Part(layout, count);
         count = 0;
         bytes = 0;
         eventBytesMax = 0;
         return part;
     }
 
+    /** Whether {@link #measureStep} has returned the last message. */
+    boolean isMeasured() {
+        return measured == events.size();
+    }
+
+    /** Returns why a message can never be sent, or null. */
+    @Nullable String obstacle(Part part, MemoryAccount memory) {
+        long workingBytes = StreamedMessage.workingBytes(part.layout());
+        long bytesMax = memory.totalBytes() / 2;
+        if (part.layout().bytes() > StreamedMessage.BYTES_MAX) {
+            return "etcdserver: the events up to revision %d exceed the 2 GiB of one message; watch with the option fragment or without prev_kv, or read the keys again and watch from the current revision"
+                    .formatted(revision());
+        } else if (workingBytes > bytesMax) {
+            memory.reportShortage(MemoryKind.RESPONSES);
+            return "etcdserver: sending an event of revision %d takes %d bytes, which exceeds this member's limit of %d; watch without prev_kv, or %s"
+                    .formatted(revision(), workingBytes, bytesMax, memory.advice());
+        }
+        return null;
+    }
+
     /** The messages load each of their events once, and in order. */
     private EventField loadNext() {
-        if (loading == null) {
-            loading = events.cursor();
-        }
+
         if (!loading.next()) {
             throw new IllegalStateException("the revision has fewer events than were measured");
         }

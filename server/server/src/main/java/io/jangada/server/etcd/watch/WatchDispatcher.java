@@ -1,11 +1,14 @@
 package io.jangada.server.etcd.watch;
 
-import io.jangada.frontend.call.CallContext;
+import com.google.common.primitives.Ints;
+
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.kv.Event;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.watch.Watches;
+import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.metrics.PrometheusWriter;
 
 import org.jspecify.annotations.Nullable;
@@ -16,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,12 +36,6 @@ import java.util.function.Supplier;
 public final class WatchDispatcher implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(WatchDispatcher.class.getName());
 
-    /**
-     * Without watchers, the thread is still woken after this many applied batches, to release
-     * compacted history.
-     */
-    private static final int UNWATCHED_BATCHES_MAX = 256;
-
     private static final String ABORTED =
             "watch dispatch failed; all watch, lock and election calls were ended, so that their"
                     + " clients retry";
@@ -47,7 +45,16 @@ public final class WatchDispatcher implements AutoCloseable {
     private final Supplier<Store> stores;
     private final Watches watches;
     private final MemoryAccount memory;
-    private final UnreadableWatches unreadable = new UnreadableWatches();
+    final UnreadableWatches unreadable = new UnreadableWatches();
+
+    /** The bytes that long writes may still take. They only save time, so they get an eighth. */
+    final Semaphore longWrites;
+
+    /** The events in the queues of all streams, and those that have left them. */
+    final LongAdder eventsWaiting = new LongAdder();
+
+    final LongAdder eventsSent = new LongAdder();
+
     private volatile boolean closed;
     private volatile long pinnedRevision;
     private volatile Runnable onHistoryReleased = () -> {};
@@ -68,15 +75,10 @@ public final class WatchDispatcher implements AutoCloseable {
     /** The open calls that wait for changes. */
     private final Set<WatchingCall> calls = ConcurrentHashMap.newKeySet();
 
-    private final LongAdder streamCount = new LongAdder();
+    private final AtomicInteger callCount = new AtomicInteger();
     private final LongSupplier authRevision;
 
-    private final LongAdder eventsWaiting = new LongAdder();
-    private final LongAdder eventsSent = new LongAdder();
-
     // Owned by the apply thread.
-
-    private int unwatchedBatches;
 
     /** The store and its compact revision at the previous check. */
     private @Nullable Store store;
@@ -92,19 +94,10 @@ public final class WatchDispatcher implements AutoCloseable {
 
     private final Set<WatchStream> streamsToFlush = new LinkedHashSet<>();
 
-    private final WatchEventEncoder encoder = new WatchEventEncoder();
+    /** The last events that were encoded, the revision of their header, and their encoding. */
+    private record Encoded(List<Event> events, long revision, EncodedWatchResponse response) {}
 
-    /** A client's call that waits for changes. Its methods may be called on any thread. */
-    public interface WatchingCall {
-        /** Ends the call. The client reconnects to this or another member. */
-        void stop();
-
-        /**
-         * Called when permissions have changed. Ends the call if its user may no longer read what
-         * it watches.
-         */
-        void checkPermissions();
-    }
+    private @Nullable Encoded lastEncoded;
 
     /**
      * @param stores supplies the current store
@@ -114,6 +107,7 @@ public final class WatchDispatcher implements AutoCloseable {
     public WatchDispatcher(
             Supplier<Store> stores, LongSupplier authRevision, MemoryAccount memory) {
         this.memory = memory;
+        this.longWrites = new Semaphore(Ints.saturatedCast(memory.bytesMax(MemoryKind.EVENTS) / 8));
         this.stores = stores;
         this.watches = new Watches(stores);
         this.pinnedRevision = watches.pinnedRevision();
@@ -138,18 +132,22 @@ public final class WatchDispatcher implements AutoCloseable {
         listener.run();
     }
 
-    /** Called on the apply thread after each batch of commands. */
+    /**
+     * Counts the open calls. Without one, a batch of only puts needs no {@link #onBatchApplied}.
+     */
+    public AtomicInteger watchingCalls() {
+        return callCount;
+    }
+
+    /** Called on the apply thread after a batch of commands. */
     public void onBatchApplied() {
         long now = authRevision.getAsLong();
         if (now != lastAuthRevision) {
             lastAuthRevision = now;
-            calls.forEach(WatchingCall::checkPermissions);
+            calls.forEach(each -> each.call.execute(each::enforcePermissions));
         }
         // The poll comes first, because it also drops this class's reference to an old store.
-        if (pollCompactedOrReplaced()
-                || watches.isWatched()
-                || ++unwatchedBatches >= UNWATCHED_BATCHES_MAX) {
-            unwatchedBatches = 0;
+        if (pollCompactedOrReplaced() || watches.isWatched()) {
             wake();
         }
     }
@@ -180,7 +178,7 @@ public final class WatchDispatcher implements AutoCloseable {
             try {
                 long revisionBefore = pinnedRevision;
                 while (step()) {}
-                encoder.clear();
+                lastEncoded = null;
                 pauseForFanOut(revisionBefore);
             } catch (RuntimeException | Error fault) {
                 abortAllCalls(fault);
@@ -236,7 +234,7 @@ public final class WatchDispatcher implements AutoCloseable {
 
     /**
      * Notes that {@code stream} has staged responses, which are flushed together after the current
-     * step. Like {@link #encoder}, called only on the watch thread.
+     * step. Like {@link #encode}, called only on the watch thread.
      */
     void scheduleFlush(WatchStream stream) {
         streamsToFlush.add(stream);
@@ -248,31 +246,34 @@ public final class WatchDispatcher implements AutoCloseable {
         wake();
     }
 
-    WatchEventEncoder encoder() {
-        return encoder;
+    /** Reuses the encoding for consecutive watchers that receive the same events. */
+    @SuppressWarnings("ReferenceEquality") // Those watchers get the same list.
+    EncodedWatchResponse encode(List<Event> events, long revision, RequestExecutor executor) {
+        if (lastEncoded == null
+                || lastEncoded.events != events
+                || lastEncoded.revision != revision) {
+            lastEncoded = null; // It may be large.
+            lastEncoded =
+                    new Encoded(
+                            events,
+                            revision,
+                            EncodedWatchResponse.of(executor.headerField(revision), events));
+        }
+        return lastEncoded.response;
     }
 
-    public void register(WatchingCall call) {
-        if (calls.add(call) && call instanceof WatchStream) {
-            streamCount.increment();
-        }
+    void register(WatchingCall call) {
+        calls.add(call);
+        callCount.incrementAndGet();
         if (closed) {
             call.stop();
         }
     }
 
-    public void unregister(WatchingCall call) {
-        if (calls.remove(call) && call instanceof WatchStream) {
-            streamCount.decrement();
+    void unregister(WatchingCall call) {
+        if (calls.remove(call)) {
+            callCount.decrementAndGet();
         }
-    }
-
-    WatchSendQueue newSendQueue(CallContext call) {
-        return new WatchSendQueue(call, eventsWaiting);
-    }
-
-    void addSentEvents(int events) {
-        eventsSent.add(events);
     }
 
     /** Writes the watch metrics. */
@@ -281,7 +282,7 @@ public final class WatchDispatcher implements AutoCloseable {
         out.gauge(
                 "etcd_debugging_mvcc_watch_stream_total",
                 "Total number of watch streams.",
-                streamCount.sum());
+                calls.stream().filter(WatchStream.class::isInstance).count());
         out.gauge("etcd_debugging_mvcc_watcher_total", "Total number of watchers.", watchers.all());
         out.gauge(
                 "etcd_debugging_mvcc_slow_watcher_total",
@@ -308,9 +309,5 @@ public final class WatchDispatcher implements AutoCloseable {
         closed = true;
         calls.forEach(WatchingCall::stop);
         thread.shutdown();
-    }
-
-    UnreadableWatches unreadable() {
-        return unreadable;
     }
 }

@@ -48,7 +48,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
      * A response that is not sent yet.
      *
      * @param to the watcher whose events it carries, or null for a control response
-     * @param large if set, the response is this and not {@code encode}
+     * @param large if set, it stands in the place of {@code response}
      * @param ownBytes what the stream itself is charged for it
      * @param shared the response whose memory it holds
      * @param inBacklog whether those are in {@link #backlog}, and not in {@link #controls}
@@ -56,12 +56,15 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
     record Entry(
             @Nullable WatchSubscription to,
             long id,
-            EncodedWatchResponse encode,
+            EncodedWatchResponse response,
             @Nullable LargeWatchResponse large,
             int ownBytes,
             boolean inBacklog,
-            @Nullable EncodedWatchResponse shared)
-            implements WatchResponseBatch.AddressedResponse {}
+            @Nullable EncodedWatchResponse shared) {
+        int bytes() {
+            return response.bytes(id);
+        }
+    }
 
     private final BatchedReservation backlog;
 
@@ -132,12 +135,12 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
             return false;
         }
         // The last fragment carries the charge of all.
-        List<EncodedWatchResponse> messages = to.messagesOf(response);
+        List<EncodedWatchResponse> messages = response.fragments(to.id, to.messageBytesMax);
         for (int i = 0; i < messages.size() - 1; i++) {
-            stage(new Entry(to, to.id(), messages.get(i), null, 0, true, null));
+            stage(new Entry(to, to.id, messages.get(i), null, 0, true, null));
         }
         EncodedWatchResponse held = shared ? response : null;
-        stage(new Entry(to, to.id(), messages.getLast(), null, ownBytes, inBacklog, held));
+        stage(new Entry(to, to.id, messages.getLast(), null, ownBytes, inBacklog, held));
         return true;
     }
 
@@ -153,13 +156,13 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
         return reserved != null;
     }
 
-    /** Its memory is reserved when it is sent; see {@link LargeResponseSender}. */
+    /** Its memory is reserved when it is sent; see {@link WatchSender}. */
     boolean tryStageLarge(WatchSubscription to, LargeWatchResponse response) {
         if (largeResponses.get() >= LARGE_RESPONSES_MAX) {
             return false;
         }
         largeResponses.incrementAndGet();
-        stage(new Entry(to, to.id(), NO_CONTENT, response, 0, true, null));
+        stage(new Entry(to, to.id, NO_CONTENT, response, 0, true, null));
         return true;
     }
 
@@ -185,7 +188,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
     private static int countEvents(List<Entry> responses) {
         int events = 0;
         for (Entry each : responses) {
-            events += each.encode.events();
+            events += each.response.events();
         }
         return events;
     }

@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.watch;
 
+import static io.jangada.frontend.encoding.MessageEncoder.GRPC_PREFIX_BYTES;
+
 import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
@@ -8,14 +10,20 @@ import io.grpc.Status;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.frontend.memory.Reservation;
 import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.streaming.StreamedMessage;
+import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.server.etcd.watch.LargeWatchResponse.Part;
 import io.jangada.server.etcd.watch.WatchSendQueue.Entry;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 
 /**
  * Writes a stream's queued responses as fast as its client reads them. The transport ends the
@@ -34,6 +42,9 @@ final class WatchSender {
     /** JSON is a third longer, and exists as pieces, as one array, and in a direct buffer. */
     private static final int JSON_COPIES = 4;
 
+    /** What the two cursors of a large response read ahead. */
+    private static final long CURSOR_BYTES = 256 << 10;
+
     /** The stream whose responses are sent. */
     interface Owner {
         /** A response with a watcher's events goes to the connection. */
@@ -46,49 +57,61 @@ final class WatchSender {
         void onUnsendable(WatchSubscription watcher, long revision, String reason);
 
         /** Ends the stream, and with it this sender. */
-        void abort(Status status);
+        void fail(Status status);
     }
 
     private final WatchSendQueue queue;
-    private final ResponseStream<MessageBatch> out;
+    private final ResponseStream<Object> out;
     private final CallContext call;
-    private final boolean json;
     private final Owner owner;
 
-    /** The buffer or the JSON text of the last write. */
-    private final AwaitedReservation lastWrite;
+    /** The bytes that the long writes of all streams may still take. */
+    private final Semaphore longWrites;
 
-    /** Whether {@link #lastWrite} is in use, and not waiting or just granted. */
-    private boolean written;
+    /**
+     * Covers a gRPC write, or the cursors of a large response. Pieces and JSON are the call's
+     * response, because a stream that holds events may wait only for a later kind.
+     */
+    private final Reservation buffers;
+
+    /** The reservation that covers the last write, and what that holds of {@link #longWrites}. */
+    private @Nullable Reservation lastWrite;
+
+    private int longWriteBytes;
+
+    /** How much of the first entry's frame is sent, if that is longer than a write. */
+    private int frameOffset;
+
+    /** The next message of the first entry, if that is a large response. */
+    private @Nullable Part measured;
+
+    /** Whether the first entry waits for memory or for the disk. */
+    private boolean waiting;
 
     private boolean closed;
 
-    /** The rest of the first entry, if that is being sent in slices. */
-    private ByteString unsliced = ByteString.EMPTY;
-
-    /** Created for the first large response, which most streams never have. */
-    private @Nullable LargeResponseSender large;
-
     WatchSender(
-            WatchSendQueue queue, ResponseStream<MessageBatch> out, CallContext call, Owner owner) {
+            WatchSendQueue queue,
+            Semaphore longWrites,
+            ResponseStream<Object> out,
+            CallContext call,
+            Owner owner) {
         this.queue = queue;
+        this.longWrites = longWrites;
         this.out = out;
         this.call = call;
-        this.json = call.isJson();
         this.owner = owner;
-        this.lastWrite =
-                new AwaitedReservation(
-                        call, json ? MemoryKind.RESPONSES : MemoryKind.EVENTS, this::drain);
+        this.buffers = call.memory().newReservation(MemoryKind.EVENTS);
         call.memory().setSharedHoldings(queue);
     }
 
     /** Writes as much as the connection takes. */
     void drain() {
         try {
-            while (!closed && out.isReady() && sendNext()) {}
+            while (!closed && !waiting && out.isReady() && sendNext()) {}
         } catch (RuntimeException | Error fault) {
             // Probably out of memory. Responses may be lost, so the client must watch again.
-            owner.abort(EtcdError.STOPPED.status());
+            owner.fail(EtcdError.STOPPED.status());
             throw fault;
         }
         if (!closed) {
@@ -96,130 +119,192 @@ final class WatchSender {
         }
     }
 
+    private void resume() {
+        waiting = false;
+        drain();
+    }
+
     /** Makes one step while the connection is ready. Returns false if there is none to make. */
     private boolean sendNext() {
         // A stream is not ready before the connection has sent every write that is counted.
-        releaseTransport();
+        releaseLastWrite();
         Entry first = queue.peek();
         if (first == null) {
             return false;
         } else if (first.large() != null) {
-            return sendLarge(requireNonNull(first.to()), first.large());
-        } else if (json) {
-            return sendJson(first);
-        }
-        sendGrpc(first);
-        return true;
-    }
-
-    private void sendGrpc(Entry first) {
-        int bytesMax = reserveWrite(unsliced.isEmpty() ? queuedBytes() : unsliced.size());
-        if (unsliced.isEmpty() && first.bytes() <= bytesMax) {
-            sendBatch(bytesMax);
+            advanceLarge(requireNonNull(first.to()), first.large());
+        } else if (call.isJson()) {
+            sendJson(first);
         } else {
-            sendSlice(first, bytesMax);
+            sendFrames(reserveWrite());
         }
-    }
-
-    private long queuedBytes() {
-        return queue.bytes() + (long) WatchResponseBatch.PREFIX_BYTES * queue.size();
+        return true;
     }
 
     /** Returns how much the next gRPC write may take, which is little while memory is short. */
-    private int reserveWrite(long wantedBytes) {
-        int bytes = (int) Math.min(wantedBytes, BATCH_BYTES);
-        written = bytes > SHORT_BYTES && lastWrite.tryReserveSpare(bytes);
-        if (!written) {
-            bytes = Math.min(bytes, SHORT_BYTES);
-            written = bytes > UNCOUNTED_BYTES && lastWrite.tryReserve(bytes);
-        }
-        return written ? bytes : UNCOUNTED_BYTES;
-    }
-
-    /** A JSON response is never sliced, because some clients decode every chunk by itself. */
-    private boolean sendJson(Entry first) {
-        int bytes = SHORT_BYTES;
-        if (first.bytes() > SHORT_BYTES) {
-            bytes = first.bytes();
-            if (!lastWrite.reserveOrWait(JSON_COPIES * (long) bytes)) {
-                return false;
+    private int reserveWrite() {
+        long queued = queue.bytes() + (long) GRPC_PREFIX_BYTES * queue.size() - frameOffset;
+        int bytes = (int) Math.min(queued, BATCH_BYTES);
+        if (bytes > SHORT_BYTES && longWrites.tryAcquire(bytes)) {
+            if (tryCoverWrite(buffers, bytes)) {
+                longWriteBytes = bytes;
+                return bytes;
             }
-        } else if (queuedBytes() > SHORT_BYTES
-                && lastWrite.tryReserve(JSON_COPIES * (long) BATCH_BYTES)) {
-            bytes = BATCH_BYTES;
+            longWrites.release(bytes);
         }
-        written = true;
-        sendBatch(bytes);
-        return true;
+        bytes = Math.min(bytes, SHORT_BYTES);
+        return bytes > UNCOUNTED_BYTES && tryCoverWrite(buffers, bytes) ? bytes : UNCOUNTED_BYTES;
     }
 
-    private void sendBatch(int bytesMax) {
-        List<Entry> next = new ArrayList<>();
+    private boolean tryCoverWrite(Reservation reservation, long bytes) {
+        lastWrite = reservation;
+        return reservation.tryResize(bytes);
+    }
+
+    /** Only a response that is longer than a whole write is cut. The transport copies at once. */
+    private void sendFrames(int bytesMax) {
+        List<ByteString> parts = new ArrayList<>();
+        List<Entry> sent = new ArrayList<>();
+        int room = bytesMax;
+        int messageBytes = 0;
         try {
-            long bytes = 0;
-            for (Entry entry = queue.peek();
-                    entry != null && entry.large() == null && bytes + entry.bytes() <= bytesMax;
-                    entry = queue.peek()) {
-                next.add(removeSent(entry));
-                bytes += WatchResponseBatch.PREFIX_BYTES + entry.bytes();
+            for (Entry next = queue.peek();
+                    next != null && next.large() == null;
+                    next = queue.peek()) {
+                int rest = GRPC_PREFIX_BYTES + next.bytes() - frameOffset;
+                if (rest > room && !parts.isEmpty()) {
+                    break;
+                }
+                int size = Math.min(rest, room);
+                parts.add(
+                        next.response()
+                                .frame(next.id())
+                                .substring(frameOffset, frameOffset + size));
+                room -= size;
+                frameOffset = size < rest ? frameOffset + size : 0;
+                if (frameOffset == 0) {
+                    messageBytes += next.bytes();
+                    sent.add(removeSent());
+                }
             }
-            out.onNext(WatchResponseBatch.of(next));
+            out.onNext(new MessageBatch(parts, bytesMax - room, sent.size(), messageBytes));
         } finally {
-            queue.release(next);
+            queue.release(sent);
         }
     }
 
-    private Entry removeSent(Entry first) {
-        WatchSubscription to = first.to();
-        if (to != null) {
-            owner.onEventsSent(to, first.encode().events(), first.bytes());
+    /** A JSON response is never cut, because some clients decode every chunk by itself. */
+    private void sendJson(Entry first) {
+        int room = SHORT_BYTES;
+        if (first.bytes() > SHORT_BYTES) {
+            room = first.bytes();
+            if (!coverWriteOrWait(JSON_COPIES * (long) room)) {
+                return;
+            }
+        } else if (queue.bytes() + (long) GRPC_PREFIX_BYTES * queue.size() > SHORT_BYTES
+                && tryCoverWrite(call.memory().response(), JSON_COPIES * (long) BATCH_BYTES)) {
+            room = BATCH_BYTES;
         }
-        return queue.remove();
+        for (Entry next = first;
+                next != null && next.large() == null && next.bytes() <= room;
+                next = queue.peek()) {
+            room -= GRPC_PREFIX_BYTES + next.bytes();
+            queue.release(List.of(removeSent()));
+            out.onNext(next.response().decode(next.id()));
+        }
     }
 
-    /** The transport copies a slice at once, so it does not keep the whole response. */
-    private void sendSlice(Entry first, int bytesMax) {
-        ByteString rest = unsliced.isEmpty() ? WatchResponseBatch.frame(first) : unsliced;
-        int size = Math.min(rest.size(), bytesMax);
-        unsliced = rest.substring(size);
-        boolean last = unsliced.isEmpty();
-        if (last) {
-            queue.release(List.of(removeSent(first)));
+    private Entry removeSent() {
+        Entry first = queue.remove();
+        if (first.to() != null) {
+            owner.onEventsSent(first.to(), first.response().events(), first.bytes());
         }
-        out.onNext(
-                new MessageSlice(rest.substring(0, size), last ? 1 : 0, last ? first.bytes() : 0));
+        return first;
     }
 
-    private boolean sendLarge(WatchSubscription to, LargeWatchResponse response) {
-        if (large == null) {
-            large = new LargeResponseSender(call, out, owner, this::drain);
-        }
-        boolean done = large.advance(to, response);
-        if (done) {
-            large.reset();
+    private boolean coverWriteOrWait(long bytes) {
+        Reservation response = call.memory().response();
+        lastWrite = reserveOrWait(response, bytes) ? response : null;
+        return !waiting;
+    }
+
+    /** No deadline ends the wait, since that would end all watchers of the stream. */
+    private boolean reserveOrWait(Reservation reservation, long bytes) {
+        waiting = !reservation.resizeOrWait(bytes, () -> call.execute(this::resume));
+        return !waiting;
+    }
+
+    /** Measures each message in steps, between which other calls get their turn, and streams it. */
+    private void advanceLarge(WatchSubscription to, LargeWatchResponse response) {
+        if (to.cancelled || (measured == null && response.isMeasured())) {
+            measured = null;
+            buffers.clear();
+            call.memory().response().clear();
             queue.release(List.of(queue.remove()));
+        } else if (measured != null) {
+            sendOrCancel(to, response, measured);
+        } else if (reserveOrWait(buffers, CURSOR_BYTES)) {
+            waiting = true;
+            StoreReaders.<@Nullable Part>readThen(
+                    call,
+                    call.blockingExecutor(),
+                    response::measureStep,
+                    part -> {
+                        measured = part;
+                        resume();
+                    },
+                    status -> fail(to, status));
         }
-        return done;
+    }
+
+    private void sendOrCancel(WatchSubscription to, LargeWatchResponse response, Part part) {
+        String obstacle = response.obstacle(part, call.memory().client().account());
+        if (obstacle != null) {
+            owner.onUnsendable(to, response.revision(), obstacle);
+            to.cancelled = true;
+        } else if (coverWriteOrWait(StreamedMessage.workingBytes(part.layout()))) {
+            measured = null;
+            Function<Throwable, Status> onFault =
+                    fault -> {
+                        Status status = StoreReaders.statusOf(fault);
+                        call.execute(() -> fail(to, status));
+                        return status;
+                    };
+            // The pin is released as soon as the last event is loaded.
+            Runnable release = response.isMeasured() ? response::close : () -> {};
+            var message =
+                    new StreamedMessage(part.layout(), call.blockingExecutor(), onFault, release);
+            owner.onEventsSent(to, part.events(), message.bytes());
+            out.onNext(message);
+        }
+    }
+
+    private void fail(WatchSubscription to, Status status) {
+        if (status.getCode() == Status.Code.UNAVAILABLE) {
+            to.noteUnreadable();
+        }
+        owner.fail(status);
     }
 
     /** Drops all unsent responses and releases their pins. */
     void close() {
         closed = true;
-        unsliced = ByteString.EMPTY;
-        if (large != null) {
-            large.reset();
-        }
         queue.clear();
-        if (!written) {
-            lastWrite.clear();
+        if (!buffers.equals(lastWrite)) {
+            buffers.clear();
+        }
+        if (waiting) {
+            call.memory().response().clear();
         }
     }
 
-    /** Releases the memory of the last writes, which the transport has sent or dropped. */
-    void releaseTransport() {
-        if (written) {
-            written = false;
+    /** Releases the memory of the last write, which the transport has sent or dropped. */
+    void releaseLastWrite() {
+        if (lastWrite != null) {
             lastWrite.clear();
+            lastWrite = null;
+            longWrites.release(longWriteBytes);
+            longWriteBytes = 0;
         }
     }
 }

@@ -5,8 +5,6 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.call.ResponseStream;
-import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.server.etcd.activity.ActivitySampler;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -31,11 +29,9 @@ public record WatchService(
 
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
-        @SuppressWarnings("unchecked") // The transports encode batches without a marshaller.
-        var batches = (ResponseStream<MessageBatch>) (StreamObserver<?>) out;
         return OpenCalls.startStream(
                 out,
                 CallContext.current().isJson() ? JSON_STREAM_BYTES : STREAM_BYTES,
-                () -> new WatchStream(executor, dispatcher, limits, activity, batches));
+                () -> new WatchStream(executor, dispatcher, limits, activity, out));
     }
 }

@@ -2,16 +2,12 @@ package io.jangada.server.etcd.watch;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.BatchedReservation;
 import io.jangada.frontend.memory.MemoryKind;
-import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.kv.Event;
 import io.jangada.kv.Fork;
 import io.jangada.kv.Key;
@@ -49,8 +45,8 @@ import java.util.function.LongPredicate;
  * <p>Unread responses are buffered up to a limit. Beyond it, the stream's watchers pause, holding
  * no events, until there is room. The stream stays open when the client half-closes it.
  */
-final class WatchStream
-        implements StreamObserver<WatchRequest>, WatchDispatcher.WatchingCall, WatchSender.Owner {
+final class WatchStream extends WatchingCall
+        implements StreamObserver<WatchRequest>, WatchSender.Owner {
     /** The watch ID of a response that is about no watcher, or about all. */
     static final long NO_WATCH_ID = -1;
 
@@ -69,12 +65,9 @@ final class WatchStream
      */
     private static final int READ_AHEAD_RESPONSES_MAX = 256;
 
-    private final RequestExecutor executor;
-    private final WatchDispatcher dispatcher;
     private final ServiceLimits limits;
     private final ActivitySampler activity;
-    private final CallContext call = CallContext.current();
-    private final ResponseStream<MessageBatch> out;
+
     private final Future<?> progressTimer;
     private final WatchSendQueue queue;
     private final WatchSender sender;
@@ -103,7 +96,6 @@ final class WatchStream
     /** The number of watchers ever created on this stream. */
     private long created;
 
-    private boolean ended;
     private boolean wakeScheduled;
 
     /** Whether the watch thread has a request for the whole stream's progress. */
@@ -125,17 +117,16 @@ final class WatchStream
             WatchDispatcher dispatcher,
             ServiceLimits limits,
             ActivitySampler activity,
-            ResponseStream<MessageBatch> out) {
-        this.queue = dispatcher.newSendQueue(call);
+            StreamObserver<WatchResponse> client) {
+        super(executor, dispatcher, client);
+        this.queue = new WatchSendQueue(call, dispatcher.eventsWaiting);
         this.watcherMemory =
                 new BatchedReservation(
                         call.memory().client().newReservation(MemoryKind.STREAMS), 0, 0);
-        this.sender = new WatchSender(queue, out, call, this);
-        this.executor = executor;
-        this.dispatcher = dispatcher;
+        this.sender = new WatchSender(queue, dispatcher.longWrites, out, call, this);
         this.limits = limits;
         this.activity = activity;
-        this.out = out;
+
         long every = limits.progressInterval().toMillis();
         long first = every + ThreadLocalRandom.current().nextLong(1 + every / 10);
         this.progressTimer = call.repeat(this::sendPeriodicProgress, first, TimeUnit.MILLISECONDS);
@@ -143,24 +134,13 @@ final class WatchStream
         call.whenEnded(() ->
                 call.execute(() -> {
                     end();
-                    sender.releaseTransport();
+                    sender.releaseLastWrite();
                 }));
-        out.setOnCancelHandler(() -> call.execute(this::end));
         this.user = call.caller().name();
         this.checkedAuthRevision = executor.guard().readRestrictedRevision();
-        dispatcher.register(this);
+        open();
         out.disableAutoRequest();
         out.request(1);
-    }
-
-    @Override
-    public void stop() {
-        call.execute(() -> abort(EtcdError.STOPPED.status()));
-    }
-
-    @Override
-    public void checkPermissions() {
-        call.execute(this::enforcePermissions);
     }
 
     /**
@@ -168,14 +148,14 @@ final class WatchStream
      * watcher. The client then creates its watchers again and gets a result for each. Some clients
      * do not notice when a single watcher is cancelled.
      */
-    private void enforcePermissions() {
+    @Override
+    protected void enforcePermissions() {
         long now = executor.guard().readRestrictedRevision();
         if (now != checkedAuthRevision
                 && subscriptions.values().stream()
                         .anyMatch(each ->
-                                executor.guard().checkExistingWatch(user, each.keyRange())
-                                        != null)) {
-            abort(EtcdError.STOPPED.status());
+                                executor.guard().checkExistingWatch(user, each.keyRange) != null)) {
+            fail(EtcdError.STOPPED.status());
         }
         checkedAuthRevision = now;
     }
@@ -218,7 +198,7 @@ final class WatchStream
                 };
         executor.afterRead(
                 call,
-                error -> abort(error.status()),
+                error -> fail(error.status()),
                 executor.afterSource(call, _ -> create.run(), create));
     }
 
@@ -249,9 +229,8 @@ final class WatchStream
             refusal = EtcdError.COMPACTED.text();
         } else if (id != 0 && subscriptions.containsKey(id)) {
             refusal = "mvcc: duplicate watch ID provided on the WatchStream";
-        } else if (dispatcher
-                .unreadable()
-                .isRefused(UnreadableWatches.Id.of(request, from), System.nanoTime())) {
+        } else if (dispatcher.unreadable.isRefused(
+                UnreadableWatches.Id.of(request, from), System.nanoTime())) {
             refusal = UnreadableWatches.REASON;
         } else if (!watcherMemory.tryAdd(WatchSubscription.heapBytes(keyRange))) {
             call.memory().client().account().reportShortage(MemoryKind.STREAMS);
@@ -278,7 +257,7 @@ final class WatchStream
         subscriptions.put(id, subscription);
         boolean _ = forgetCompacted(id);
         created++;
-        dispatcher.watches().add(subscription.watcher());
+        dispatcher.watches().add(subscription.watcher);
         send(responseBuilder(id, revision).setCreated(true).build());
         wakeDispatcherOnce();
     }
@@ -315,7 +294,7 @@ final class WatchStream
     private void cancel(long id) {
         WatchSubscription subscription = subscriptions.remove(id);
         if (subscription != null) {
-            subscription.markCancelled();
+            subscription.cancelled = true;
             remove(List.of(subscription));
         }
         if (subscription != null || forgetCompacted(id)) {
@@ -328,9 +307,9 @@ final class WatchStream
     private void remove(Collection<WatchSubscription> watchers) {
         long bytes = 0;
         for (WatchSubscription each : watchers) {
-            dispatcher.watches().remove(each.watcher());
+            dispatcher.watches().remove(each.watcher);
             paused.remove(each);
-            bytes += WatchSubscription.heapBytes(each.keyRange());
+            bytes += WatchSubscription.heapBytes(each.keyRange);
         }
         long released = bytes;
         dispatcher.afterRequests(() -> watcherMemory.subtract(released));
@@ -363,9 +342,9 @@ final class WatchStream
         for (WatchSubscription each : subscriptions.values()) {
             requestProgress(
                     List.of(each),
-                    each.id(),
+                    each.id,
                     1,
-                    revision -> subscriptions.get(each.id()) == each && each.isNew(revision));
+                    revision -> subscriptions.get(each.id) == each && each.isNew(revision));
         }
     }
 
@@ -420,7 +399,7 @@ final class WatchStream
         if (targets.isEmpty()) {
             return;
         }
-        List<Watcher> watchers = targets.stream().map(WatchSubscription::watcher).toList();
+        List<Watcher> watchers = targets.stream().map(each -> each.watcher).toList();
         LongConsumer notify =
                 revision -> {
                     WatchResponse response = responseBuilder(id, revision).build();
@@ -447,8 +426,7 @@ final class WatchStream
         }
         for (WatchSubscription each : List.copyOf(subscriptions.values())) {
             if (each.pollProgressDue()) {
-                requestProgress(
-                        List.of(each), each.id(), 1, _ -> subscriptions.get(each.id()) == each);
+                requestProgress(List.of(each), each.id, 1, _ -> subscriptions.get(each.id) == each);
                 periodicInFlight = true;
             }
         }
@@ -469,7 +447,7 @@ final class WatchStream
         if (!queue.hasRoom()) {
             return pause(to);
         }
-        EncodedWatchResponse whole = dispatcher.encoder().encodeCached(events, revision, executor);
+        EncodedWatchResponse whole = dispatcher.encode(events, revision, executor);
         prepareFlush();
         return queue.tryStage(to, whole) || pause(to);
     }
@@ -531,22 +509,22 @@ final class WatchStream
 
     /** Any thread. */
     void noteUnreadable(UnreadableWatches.Id watch) {
-        dispatcher.unreadable().onFailure(watch, System.nanoTime());
+        dispatcher.unreadable.onFailure(watch, System.nanoTime());
     }
 
     /** Cancels a watcher whose next revision has been compacted. */
     void cancelCompacted(WatchSubscription subscription, long compactRevision) {
         flushToEventLoop(); // earlier events come first
         call.execute(() -> {
-            if (subscriptions.remove(subscription.id(), subscription)) {
+            if (subscriptions.remove(subscription.id, subscription)) {
                 remove(List.of(subscription));
                 boolean _ = watcherMemory.forceAdd(COMPACTED_ID_BYTES);
-                compacted.add(subscription.id());
+                compacted.add(subscription.id);
                 if (compacted.size() > COMPACTED_MAX) {
                     boolean _ = forgetCompacted(compacted.getFirst());
                 }
                 send(
-                        responseBuilder(subscription.id(), 0)
+                        responseBuilder(subscription.id, 0)
                                 .setCanceled(true)
                                 .setCompactRevision(compactRevision)
                                 .build());
@@ -556,11 +534,11 @@ final class WatchStream
 
     @Override
     public void onUnsendable(WatchSubscription watcher, long revision, String reason) {
-        watcher.markCancelled();
-        if (subscriptions.remove(watcher.id(), watcher)) {
+
+        if (subscriptions.remove(watcher.id, watcher)) {
             remove(List.of(watcher));
             queue.addControl(
-                    responseBuilder(watcher.id(), revision)
+                    responseBuilder(watcher.id, revision)
                             .setCanceled(true)
                             .setCancelReason(reason)
                             .build(),
@@ -578,8 +556,8 @@ final class WatchStream
 
     @Override
     public void onEventsSent(WatchSubscription watcher, int events, int bytes) {
-        dispatcher.addSentEvents(events);
-        activity.recordEvents(call, user, watcher.keyRange(), events, bytes);
+        dispatcher.eventsSent.add(events);
+        activity.recordEvents(call, user, watcher.keyRange, events, bytes);
     }
 
     @Override
@@ -592,7 +570,7 @@ final class WatchStream
         for (WatchSubscription each : List.copyOf(paused)) {
             // Remove it first: once resumed, it may pause and be added again.
             paused.remove(each);
-            dispatcher.watches().resume(each.watcher());
+            dispatcher.watches().resume(each.watcher);
         }
         dispatcher.wake();
     }
@@ -607,21 +585,9 @@ final class WatchStream
     }
 
     @Override
-    public void abort(Status status) {
-        if (ended) {
-            return;
-        }
-        end();
-        out.onError(status.asRuntimeException());
-    }
-
-    void end() {
-        if (ended) {
-            return;
-        }
-        ended = true;
+    protected void onEnded() {
         progressTimer.cancel(false);
-        dispatcher.unregister(this);
+
         remove(subscriptions.values());
         subscriptions.clear();
         watcherMemory.subtract((long) COMPACTED_ID_BYTES * compacted.size());

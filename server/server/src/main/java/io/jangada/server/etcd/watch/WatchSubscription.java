@@ -16,25 +16,25 @@ final class WatchSubscription implements Watcher.Listener {
     /** The heap of one watcher without its keys, if it has its own range and is catching up. */
     private static final int WATCHER_BYTES = 416;
 
-    private final WatchStream stream;
-    private final UnreadableWatches.Id identity;
-    private final long id;
-    private final boolean progressNotify;
+    final long id;
+    final KeyRange keyRange;
+    final Watcher watcher;
 
     /** The size from which a response is split; {@link Long#MAX_VALUE} for never. */
-    private final long messageBytesMax;
+    final long messageBytesMax;
 
-    private final KeyRange keyRange;
-    private final Watcher watcher;
+    /** Whether the client needs no more of its events. Owned by the event loop. */
+    boolean cancelled;
+
+    private final WatchStream stream;
+    private final UnreadableWatches.Id identity;
+    private final boolean progressNotify;
 
     /** Whether events were sent since the last call of {@link #pollProgressDue}. */
     private volatile boolean sentEvents;
 
     /** The revision of the last event that was sent, or the one before the watcher's start. */
     private volatile long lastEventRevision;
-
-    /** Whether the client needs no more of its events. Owned by the event loop. */
-    private boolean cancelled;
 
     WatchSubscription(
             WatchStream stream,
@@ -68,26 +68,6 @@ final class WatchSubscription implements Watcher.Listener {
         return WATCHER_BYTES
                 + HeapCost.ofArray(keyRange.key().size())
                 + HeapCost.ofArray(keyRange.end().size());
-    }
-
-    void markCancelled() {
-        cancelled = true;
-    }
-
-    boolean isCancelled() {
-        return cancelled;
-    }
-
-    long id() {
-        return id;
-    }
-
-    KeyRange keyRange() {
-        return keyRange;
-    }
-
-    Watcher watcher() {
-        return watcher;
     }
 
     /**
@@ -124,13 +104,6 @@ final class WatchSubscription implements Watcher.Listener {
             sentEvents = true;
         }
         return accepted;
-    }
-
-    /** Returns the messages in which the client has asked to receive a response. */
-    List<EncodedWatchResponse> messagesOf(EncodedWatchResponse whole) {
-        return whole.bytes() < messageBytesMax
-                ? List.of(whole)
-                : whole.fragments(messageBytesMax - WatchResponseBatch.idBytes(id));
     }
 
     @Override

@@ -17,7 +17,6 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Result;
 import io.jangada.kv.Value;
 import io.jangada.server.etcd.rpc.EventField;
-import io.jangada.server.etcd.rpc.HeaderField;
 import io.jangada.server.etcd.rpc.ProtobufResponses;
 
 import org.junit.jupiter.api.Test;
@@ -49,7 +48,7 @@ final class ResponseEncodingTest {
             Result.Answer result = result(0);
 
             assertSameEncoding(
-                    ResultLayout.of(HeaderField.of(header), result),
+                    ResultLayout.of(ProtobufResponses.field(header), result),
                     ProtobufResponses.of(header, result));
         }
     }
@@ -64,7 +63,11 @@ final class ResponseEncodingTest {
             }
             Message whole = RangeStreamResponse.newBuilder().setRangeResponse(chunk).build();
 
-            assertSameEncoding(ResultLayout.ofChunk(chunk.clearKvs().build(), range.kvs()), whole);
+            assertSameEncoding(
+                    ResultLayout.ofChunk(
+                            chunk.hasHeader() ? ProtobufResponses.field(chunk.getHeader()) : null,
+                            range),
+                    whole);
         }
     }
 
@@ -77,7 +80,7 @@ final class ResponseEncodingTest {
             ResponseHeader header = header();
             MessageLayout layout =
                     new MessageLayout()
-                            .add(HeaderField.of(header))
+                            .add(ProtobufResponses.field(header))
                             .addFields(whole.build())
                             .addElements(events.size(), at -> new EventField(events.get(at)));
             for (Event event : events) {

@@ -27,7 +27,6 @@ import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
-import io.jangada.server.etcd.rpc.HeaderField;
 import io.jangada.server.etcd.rpc.ProtobufResponses;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.netty.buffer.ByteBufAllocator;
@@ -100,7 +99,7 @@ final class ResultLayoutTest {
                         none)) {
             Result.RangeResult result = (Result.RangeResult) store.range(range, streaming());
             assertSameEncoding(
-                    ResultLayout.of(HeaderField.of(HEADER), result),
+                    ResultLayout.of(ProtobufResponses.field(HEADER), result),
                     ProtobufResponses.range(HEADER, result));
         }
 
@@ -123,16 +122,18 @@ final class ResultLayoutTest {
                                         List.of()));
         assertThat(ResultMemory.hasStoredPairs(txn)).isTrue();
         assertSameEncoding(
-                ResultLayout.of(HeaderField.of(HEADER), txn), ProtobufResponses.txn(HEADER, txn));
+                ResultLayout.of(ProtobufResponses.field(HEADER), txn),
+                ProtobufResponses.txn(HEADER, txn));
 
         Result.PutResult put = (Result.PutResult) apply(store, withPrevious);
         assertSameEncoding(
-                ResultLayout.of(HeaderField.of(HEADER), put), ProtobufResponses.put(HEADER, put));
+                ResultLayout.of(ProtobufResponses.field(HEADER), put),
+                ProtobufResponses.put(HEADER, put));
 
         Result.DeleteResult delete =
                 (Result.DeleteResult) apply(store, new DeleteRange(KeyRange.ALL, true));
         assertSameEncoding(
-                ResultLayout.of(HeaderField.of(HEADER), delete),
+                ResultLayout.of(ProtobufResponses.field(HEADER), delete),
                 ProtobufResponses.delete(HEADER, delete));
     }
 
@@ -157,7 +158,7 @@ final class ResultLayoutTest {
         var whole = ProtobufResponses.range(HEADER, result);
         StoredPairs.release(result);
 
-        MessageLayout layout = ResultLayout.of(HeaderField.of(HEADER), result);
+        MessageLayout layout = ResultLayout.of(ProtobufResponses.field(HEADER), result);
 
         assertThat(layout.bytes()).isEqualTo(whole.getSerializedSize());
         assertThat(layout.elementBytesMax())

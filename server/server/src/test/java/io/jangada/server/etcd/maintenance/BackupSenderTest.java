@@ -50,7 +50,7 @@ import java.util.function.Consumer;
 
 /** Flow control and cleanup of backups and hashes, with a fake client. */
 class BackupSenderTest {
-    private static final BackupLog LOG = new BackupLog(() -> "member 1", () -> 1);
+
     private static final Duration LONG = Duration.ofMinutes(5);
 
     private final DurableDatabase database =
@@ -117,7 +117,7 @@ class BackupSenderTest {
                 new BackupEncoder(7, 1, () -> false, Long.MAX_VALUE),
                 new BackupSender.BackupLimits(
                         () -> backupsMax, stallCheckInterval, 2, batchChunks, disk),
-                LOG);
+                event -> event);
     }
 
     /** Reads only as many responses as the test allows. */
@@ -432,7 +432,13 @@ class BackupSenderTest {
                 0,
                 executor,
                 client,
-                (hash, _, _) -> SnapshotResponse.newBuilder().setRemainingBytes(hash).build());
+                hash -> {
+                    client.onNext(
+                            SnapshotResponse.newBuilder()
+                                    .setRemainingBytes(hash.getHash())
+                                    .build());
+                    client.onCompleted();
+                });
         return client;
     }
 

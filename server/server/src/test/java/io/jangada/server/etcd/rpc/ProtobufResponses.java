@@ -104,4 +104,12 @@ public final class ProtobufResponses {
         }
         return response.build();
     }
+
+    public static HeaderField field(ResponseHeader header) {
+        return new HeaderField(
+                header.getClusterId(),
+                header.getMemberId(),
+                header.getRevision(),
+                header.getRaftTerm());
+    }
 }

@@ -46,7 +46,7 @@ final class WriteBudgetsTest {
     @Test
     void resultsOfOneBatchShareTheFreeMemory() {
         Store store = filled(1_200, 0);
-        long free = 1_300 * ResultSizeLimits.SORT_BYTES_PER_KEY;
+        long free = 1_300 * ResultBudgets.SORT_BYTES_PER_KEY;
 
         WriteBudgets budgets = new WriteBudgets(free);
         assertThat(fits(store, SORTED.limit(1_199), budgets.next())).isTrue();

@@ -2,6 +2,7 @@ package io.jangada.server.etcd.watch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.call.ResponseStream;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Event;
@@ -11,7 +12,9 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Value;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.watch.Watcher;
+import io.jangada.server.support.FakeCallContext;
 import io.jangada.testing.frontend.TestHttpServer;
+import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
 
@@ -111,21 +114,61 @@ final class WatchDispatcherTest {
     }
 
     @Test
+    @SuppressWarnings("NullAway") // The call needs no executor.
     void stopsCallThatRegistersAfterClose() {
         WatchDispatcher dispatcher =
                 new WatchDispatcher(this::store, () -> 0, TestHttpServer.newAccount());
         dispatcher.close();
+        EmbeddedChannel loop = new EmbeddedChannel();
         AtomicBoolean stopped = new AtomicBoolean();
-        dispatcher.register(
-                new WatchDispatcher.WatchingCall() {
-                    @Override
-                    public void stop() {
-                        stopped.set(true);
-                    }
+        new FakeCallContext(loop.eventLoop())
+                .runInContext(() ->
+                        dispatcher.register(
+                                new WatchingCall(null, dispatcher, new IgnoringClient()) {
+                                    @Override
+                                    protected void enforcePermissions() {}
 
-                    @Override
-                    public void checkPermissions() {}
-                });
+                                    @Override
+                                    protected void onEnded() {
+                                        stopped.set(true);
+                                    }
+                                }));
+        assertThat(dispatcher.watchingCalls()).hasValue(1);
+        loop.runPendingTasks();
         assertThat(stopped).isTrue();
+        assertThat(dispatcher.watchingCalls()).hasValue(0);
+    }
+
+    private static final class IgnoringClient implements ResponseStream<Object> {
+        @Override
+        public void onNext(Object response) {}
+
+        @Override
+        public void onError(Throwable cause) {}
+
+        @Override
+        public void onCompleted() {}
+
+        @Override
+        public boolean isReady() {
+            return false;
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return false;
+        }
+
+        @Override
+        public void setOnReadyHandler(Runnable handler) {}
+
+        @Override
+        public void setOnCancelHandler(Runnable handler) {}
+
+        @Override
+        public void disableAutoRequest() {}
+
+        @Override
+        public void request(int messages) {}
     }
 }

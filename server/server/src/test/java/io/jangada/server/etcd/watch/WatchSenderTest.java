@@ -12,6 +12,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.encoding.MessageEncoder;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
@@ -157,9 +158,9 @@ final class WatchSenderTest {
         await(client.firstMessage);
         await(whenUnpinned(store));
         ByteString message =
-                onLoop(() -> client.received.substring(WatchResponseBatch.PREFIX_BYTES));
+                onLoop(() -> client.received.substring(MessageEncoder.GRPC_PREFIX_BYTES));
         assertThat(message.equals(expected.build().toByteString())).isTrue();
-        assertThat(client.largestWrite).isEqualTo(StreamedMessage.PIECE_BYTES);
+        assertThat(client.largestWrite).isEqualTo(64 << 10);
     }
 
     @Test
@@ -198,10 +199,26 @@ final class WatchSenderTest {
         }
         long sendBufferBytes = clients.stream().mapToLong(each -> each.largestWrite).sum();
         assertThat(memory.usedBytes(MemoryKind.EVENTS))
-                .isEqualTo(shared.heapBytes() + sendBufferBytes)
-                .isLessThan(memory.bytesMax(MemoryKind.EVENTS) / 3 + clients.size() * (4L << 10));
+                .isEqualTo(shared.heapBytes() + sendBufferBytes);
+        long shortWrites = clients.stream().filter(each -> each.largestWrite == 4 << 10).count();
+        long eighth = memory.bytesMax(MemoryKind.EVENTS) / 8;
+        assertThat(sendBufferBytes - (shortWrites << 12)).isLessThanOrEqualTo(eighth);
         assertThat(clients.getFirst().largestWrite).isEqualTo(64 << 10);
         assertThat(clients.getLast().largestWrite).isEqualTo(4 << 10);
+        clients.forEach(Client::end);
+        assertThat(dispatcher.longWrites.availablePermits()).isEqualTo(eighth);
+    }
+
+    @Test
+    void writeEndsWithAWholeResponseUnlessOneIsLongerThanIt() {
+        Client client = new Client(0);
+        EncodedWatchResponse medium = response(40 << 10);
+        EncodedWatchResponse longer = response(100 << 10);
+        assertThat(List.of(medium, medium, longer, medium, response(9))).allMatch(client::offer);
+        client.writesLeft = Integer.MAX_VALUE;
+        client.flush();
+        assertThat(client.messagesOfWrites).containsExactly(1, 1, 0, 1, 2);
+        assertNothingIsReserved();
     }
 
     @Test
@@ -305,7 +322,7 @@ final class WatchSenderTest {
                 part = requireNonNull(fragmented.measureStep());
                 assertThat(part.events()).isEqualTo(2);
                 bytes += part.layout().bytes();
-            } while (!part.last());
+            } while (!fragmented.isMeasured());
             assertThat(bytes).isGreaterThan(StreamedMessage.BYTES_MAX);
         }
     }
@@ -316,6 +333,7 @@ final class WatchSenderTest {
         final Call call = new Call();
         final CompletableFuture<String> cancelled = new CompletableFuture<>();
         ByteString received = ByteString.EMPTY;
+        final List<Integer> messagesOfWrites = new ArrayList<>();
         int largestWrite;
 
         private final WatchSendQueue queue;
@@ -325,13 +343,8 @@ final class WatchSenderTest {
 
         Client(int writes) {
             writesLeft = writes;
-            queue = dispatcher.newSendQueue(call);
-            sender = new WatchSender(queue, asBatchStream(), call, this);
-        }
-
-        @SuppressWarnings("unchecked") // A transport takes any kind of message.
-        private ResponseStream<MessageBatch> asBatchStream() {
-            return (ResponseStream<MessageBatch>) (ResponseStream<?>) this;
+            queue = new WatchSendQueue(call, dispatcher.eventsWaiting);
+            sender = new WatchSender(queue, dispatcher.longWrites, this, call, this);
         }
 
         void queue(StoredEvents events) {
@@ -353,7 +366,7 @@ final class WatchSenderTest {
             CompletableFuture.runAsync(
                             () -> {
                                 sender.close();
-                                sender.releaseTransport();
+                                sender.releaseLastWrite();
                             },
                             loop)
                     .join();
@@ -379,6 +392,7 @@ final class WatchSenderTest {
         @Override
         public void onNext(Object output) {
             if (output instanceof MessageBatch batch) {
+                messagesOfWrites.add(batch.messages());
                 take(batch.encode(UnpooledByteBufAllocator.DEFAULT), batch.messages() > 0);
                 return;
             }
@@ -429,7 +443,7 @@ final class WatchSenderTest {
         }
 
         @Override
-        public void abort(Status status) {
+        public void fail(Status status) {
             sender.close();
             firstMessage.completeExceptionally(status.asException());
         }

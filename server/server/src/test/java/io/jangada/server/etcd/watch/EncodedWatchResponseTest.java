@@ -8,6 +8,8 @@ import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.WatchResponse;
 import io.jangada.api.mvccpb.Event;
 import io.jangada.api.mvccpb.KeyValue;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.streaming.MessageBatch;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
@@ -18,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The encoding of batched watch responses, compared with protobuf's. */
-final class WatchResponseBatchTest {
+final class EncodedWatchResponseTest {
     private static WatchResponse response(long revision, String... keys) {
         WatchResponse.Builder response =
                 WatchResponse.newBuilder()
@@ -35,15 +37,14 @@ final class WatchResponseBatchTest {
         return response.toBuilder().setWatchId(id).build();
     }
 
-    private record TestResponse(long id, EncodedWatchResponse encode)
-            implements WatchResponseBatch.AddressedResponse {
-        TestResponse(WatchResponse response) {
-            this(response.getWatchId(), EncodedWatchResponse.of(response));
-        }
-    }
-
-    private static ByteString frames(WatchResponseBatch batch) {
-        ByteBuf frames = batch.encode(ByteBufAllocator.DEFAULT);
+    private static ByteString frames(List<WatchResponse> responses) {
+        List<ByteString> parts =
+                responses.stream()
+                        .map(each -> EncodedWatchResponse.of(each).frame(each.getWatchId()))
+                        .toList();
+        ByteBuf frames =
+                new MessageBatch(parts, ByteString.copyFrom(parts).size(), 0, 0)
+                        .encode(ByteBufAllocator.DEFAULT);
         ByteString copy = ByteString.copyFrom(frames.nioBuffer());
         assertThat(frames.release()).isTrue();
         return copy;
@@ -75,22 +76,20 @@ final class WatchResponseBatchTest {
                         withWatchId(WatchStream.NO_WATCH_ID, few),
                         withWatchId(300, response(9)).toBuilder().setCanceled(true).build(),
                         WatchResponse.getDefaultInstance());
-        WatchResponseBatch batch =
-                WatchResponseBatch.of(responses.stream().map(TestResponse::new).toList());
-        assertThat(read(frames(batch))).isEqualTo(responses);
-        assertThat(batch.toMessages()).isEqualTo(responses);
-        assertThat(batch.messages()).isEqualTo(responses.size());
-        assertThat(batch.bytes())
-                .isEqualTo(responses.stream().mapToInt(WatchResponse::getSerializedSize).sum());
-        assertThat(EncodedWatchResponse.of(few).decode()).isEqualTo(few);
+        assertThat(read(frames(responses))).isEqualTo(responses);
+        for (WatchResponse each : responses) {
+            EncodedWatchResponse encoded = EncodedWatchResponse.of(each);
+            assertThat(encoded.decode(each.getWatchId())).isEqualTo(each);
+            assertThat(encoded.bytes(each.getWatchId())).isEqualTo(each.getSerializedSize());
+        }
     }
 
     @Test
     void encodingMatchesProtobufByteForByte() {
         WatchResponse response =
                 withWatchId(300, response(7, "a", "b")).toBuilder().setFragment(true).build();
-        WatchResponseBatch batch = WatchResponseBatch.of(List.of(new TestResponse(response)));
-        assertThat(frames(batch).substring(WatchResponseBatch.PREFIX_BYTES))
+
+        assertThat(frames(List.of(response)).substring(MessageEncoder.GRPC_PREFIX_BYTES))
                 .isEqualTo(response.toByteString());
     }
 }
