@@ -49,6 +49,11 @@ import java.util.function.Supplier;
  * @param <R> the result type of the state machine
  */
 public abstract class Node<R> implements AutoCloseable {
+    /** At the default rate limit, this is enough to write and verify about 18 GiB. */
+    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(20);
+
     /** Only Jangada extends this class. */
     protected Node() {}
 
@@ -239,7 +244,9 @@ public abstract class Node<R> implements AutoCloseable {
     public abstract CompletableFuture<ReadOutcome> awaitApplied(long index, Duration timeout);
 
     /** Like {@link #saveSnapshot(Duration)}, with a timeout of ten minutes. */
-    public abstract CompletableFuture<SaveSnapshotOutcome> saveSnapshot();
+    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot() {
+        return saveSnapshot(SNAPSHOT_TIMEOUT);
+    }
 
     /**
      * Writes a snapshot to this member's data directory now, and compacts the log as far as the
@@ -307,7 +314,9 @@ public abstract class Node<R> implements AutoCloseable {
      * StateMachine#snapshot} within {@link Config#requestTimeout()}, and that returns within ten
      * minutes.
      */
-    public abstract CompletableFuture<ImageOutcome> snapshot();
+    public CompletableFuture<ImageOutcome> snapshot() {
+        return snapshot(SNAPSHOT_TIMEOUT);
+    }
 
     /**
      * Like {@link #snapshot()}, with another limit in place of the ten minutes.
@@ -399,7 +408,9 @@ public abstract class Node<R> implements AutoCloseable {
      * then calls {@link #close}. It blocks for up to twice the minimum election timeout for the
      * transfer.
      */
-    public abstract void stop();
+    public void stop() {
+        stop(CLOSE_TIMEOUT);
+    }
 
     /** Like {@link #stop()}, with the timeout for {@link #close(Duration)}. */
     public abstract void stop(Duration closeTimeout);
@@ -419,7 +430,9 @@ public abstract class Node<R> implements AutoCloseable {
      *     #whenClosed}
      */
     @Override
-    public abstract void close();
+    public void close() {
+        close(CLOSE_TIMEOUT);
+    }
 
     /**
      * Like {@link #close()}, with another limit in place of the 20 seconds.

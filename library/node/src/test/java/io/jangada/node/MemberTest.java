@@ -2,7 +2,6 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.ProposalId;
@@ -352,7 +351,7 @@ class MemberTest {
             }
             world.until(() -> results.stream().allMatch(CompletableFuture::isDone));
         }
-        assertThat(((Driver<?>) alone.member.driver()).unsentProposals()).isZero();
+        assertThat(alone.member.context.proposals().unsent()).isEmpty();
     }
 
     @Test

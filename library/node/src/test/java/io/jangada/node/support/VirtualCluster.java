@@ -614,7 +614,7 @@ public final class VirtualCluster {
     }
 
     private static boolean serves(VirtualMember one) {
-        return one.member.driver.versions().isSettled();
+        return one.member.driver.parts.versions.isSettled();
     }
 
     private @Nullable VirtualMember findLeader() {

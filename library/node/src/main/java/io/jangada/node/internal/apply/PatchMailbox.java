@@ -78,7 +78,7 @@ public final class PatchMailbox {
         Bytes request = patcher == null ? null : patcher.request();
         if (!Objects.equals(request, ownRequest)) {
             ownRequest = request;
-            inbox.report(new DriverInbox.PatchRequestChanged());
+            inbox.execute(() -> {}); // The driver's review sends the new request.
         }
         working = patcher != null && patcher.isWorking();
         return patch != null;

@@ -9,6 +9,7 @@ import io.jangada.node.internal.lineage.BootFile;
 import io.jangada.node.internal.lineage.Readmission;
 import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.lineage.Ruling;
+import io.jangada.node.internal.protocol.admission.Admission;
 import io.jangada.node.internal.protocol.admission.BootRules;
 import io.jangada.node.internal.protocol.admission.BootRules.Committed;
 import io.jangada.node.internal.protocol.admission.BootRules.ConnectedBoot;
@@ -193,9 +194,25 @@ public final class BootGuard {
         return state.refused();
     }
 
+    /** Whether this member's directory is refused, or has diverged from its cluster. */
+    public boolean isExcluded() {
+        return state.refused() || divergence != null;
+    }
+
     /** The entry that this member's log must hold before it votes. */
     public LogPosition catchUpPosition() {
         return state.catchUp();
+    }
+
+    /** What the protocol has to enforce now. */
+    public Admission admission() {
+        Admission.Founding stage =
+                founding.isSilent()
+                        ? Admission.Founding.SILENT
+                        : founding.mayFound()
+                                ? Admission.Founding.OPEN
+                                : Admission.Founding.JOIN_ONLY;
+        return new Admission(isExcluded(), catchUpPosition(), stage);
     }
 
     /** Notes that {@code peer} has accepted a hello of this member. */

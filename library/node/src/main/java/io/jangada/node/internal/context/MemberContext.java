@@ -43,7 +43,8 @@ public record MemberContext<R>(
         return wal.isDiskFull() || applier.isDiskFull();
     }
 
+    /** Asks for a turn with a review, which finds what the caller has queued. Any thread. */
     public void requestTurn() {
-        inbox.report(new DriverInbox.TurnRequested());
+        inbox.execute(() -> {});
     }
 }

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.driver;
 
+import io.jangada.node.ReadOutcome;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.runtime.Agent;
 
@@ -7,9 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Establishes how far a member has caught up. After a start it makes linearizable reads until the
- * {@link StartupGate} opens. From then on it keeps the {@link CommitHint} current, so a hint also
- * proves that the directory once held the complete state.
+ * Establishes how far a member has caught up.
+ *
+ * <p>The commit index is not durable, so a member cannot tell from its own disk how much of its log
+ * it has to apply. Only a read index from the leader tells it (Raft thesis §6.4). After a start,
+ * this agent therefore makes linearizable reads until any read has succeeded. From then on it keeps
+ * the {@link CommitHint} current, so a hint also proves that the directory once held the complete
+ * state.
  */
 public final class CatchUpWorker implements Agent {
     /** The pause between two turns that have work. The first commit ends it early. */
@@ -17,28 +22,28 @@ public final class CatchUpWorker implements Agent {
 
     private final Driver<?> driver;
     private final LocalStateLoader localState;
-    private final StartupGate startup;
+
     private final CommitHint hint;
     private final Supplier<CompletableFuture<?>> read;
     private Runnable wake = () -> {};
     private CompletableFuture<?> lastRead = CompletableFuture.completedFuture(null);
+    private volatile boolean caughtUp;
     private boolean started;
     private boolean idle;
     private long writtenIndex;
 
     /**
-     * @param read starts a linearizable read that passes {@code startup}
+     * @param read starts a linearizable read that passes {@link #track}
      */
     public CatchUpWorker(
             Driver<?> driver,
-            StartupGate startup,
             CommitHint hint,
             Supplier<CompletableFuture<?>> read,
             long pauseNanos) {
         this.pauseNanos = pauseNanos;
         this.driver = driver;
-        this.localState = driver.published().localState();
-        this.startup = startup;
+        this.localState = driver.parts.localState;
+
         this.hint = hint;
         this.read = read;
     }
@@ -50,6 +55,23 @@ public final class CatchUpWorker implements Agent {
         this.wake = wake;
     }
 
+    /** Returns a future that completes like {@code read}, once {@link #hasCaughtUp} shows it. */
+    public CompletableFuture<ReadOutcome> track(CompletableFuture<ReadOutcome> read) {
+        return caughtUp ? read : read.thenApply(this::observe);
+    }
+
+    private ReadOutcome observe(ReadOutcome outcome) {
+        if (outcome instanceof ReadOutcome.Ready) {
+            caughtUp = true;
+        }
+        return outcome;
+    }
+
+    /** Whether a linearizable read has succeeded since the start. Any thread. */
+    public boolean hasCaughtUp() {
+        return caughtUp;
+    }
+
     @Override
     public boolean doWork() {
         if (!started) {
@@ -59,13 +81,13 @@ public final class CatchUpWorker implements Agent {
         }
         if (driver.isStopped()) {
             idle = true;
-        } else if (startup.isOpen()) {
+        } else if (caughtUp) {
             localState.wakeOnCommit(wake); // First, so that no commit goes unnoticed.
             idle = !writeHint();
             if (!idle) {
                 localState.wakeOnCommit(null);
             }
-        } else if (lastRead.isDone() && driver.published().status().leader() != null) {
+        } else if (lastRead.isDone() && driver.status().leader() != null) {
             lastRead = read.get();
         }
         return false; // Another turn at once would write the hint for each batch.
@@ -74,10 +96,7 @@ public final class CatchUpWorker implements Agent {
     /** Returns false if there was nothing to write. */
     public boolean writeHint() {
         LogPosition committed = localState.committed();
-        if (!started
-                || !startup.isOpen()
-                || driver.isStopped()
-                || committed.index() <= writtenIndex) {
+        if (!started || !caughtUp || driver.isStopped() || committed.index() <= writtenIndex) {
             return false;
         }
         writtenIndex = committed.index();

@@ -5,18 +5,18 @@ import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.context.ProtocolRunner;
+import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Raft;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.LongConsumer;
-
 /**
  * Brings a member that has restarted without a quorum back to the state that it had before, on
  * request. Its snapshot or durable state machine may lack most of the log, so it applies the log up
- * to the {@link CommitHint}. The driver calls {@link #update} and {@link #restoreCommit}; any
- * thread may call the rest.
+ * to the {@link CommitHint}. The driver calls {@link #update} and {@link
+ * #restoreCommitIfRequested}; any thread may call the rest.
  */
 public final class LocalStateLoader {
     private static final long UNDECIDED = Long.MAX_VALUE;
@@ -65,20 +65,14 @@ public final class LocalStateLoader {
         }
     }
 
-    /** Whether {@link #restoreCommit} has work. */
-    public boolean isRequested() {
-        return requested;
-    }
-
-    /** Serves a request. {@code commit} passes an index to {@link Raft#restoreCommitIndex}. */
-    public void restoreCommit(Raft raft, LongConsumer commit) {
+    void restoreCommitIfRequested(ProtocolRunner runner) {
+        Raft raft = runner.protocol().core();
         Status status = raft.status();
-
-        if (status.leader() == null) {
+        if (requested && status.leader() == null) {
             requested = false;
             long target = findTarget(raft, status);
             if (target > status.commitIndex()) {
-                commit.accept(target);
+                runner.step(new ProtocolInput.CommitRestored(target));
             }
             targetIndex = raft.status().commitIndex() >= target ? target : IMPOSSIBLE;
         }

@@ -26,31 +26,25 @@ import java.util.function.Supplier;
  */
 public record ReadinessRules(
         Driver<?> driver,
-        StartupGate startup,
+        CatchUpWorker startup,
         BootGuard guard,
         Supplier<Stats> stats,
         Handshake.Source codecs) {
 
     public Readiness current() {
-        return driver.isSound() && startup.isOpen() && driver.monitor().stall() == null
+        return driver.isSound() && startup.hasCaughtUp() && driver.parts.monitor.stall() == null
                 ? Readiness.READY
                 : findCause();
     }
 
     private Readiness findCause() {
-        Status status = driver.published().status();
+        Status status = driver.status();
         if (driver.isStopped()) {
             return Readiness.notReady(Cause.STOPPED, "this member has stopped");
         }
         Divergence divergence = guard.divergence();
         if (divergence != null) {
-            return Readiness.notReady(
-                    Cause.REFUSED,
-                    new Advice(wording())
-                            .keepsLostEntries(
-                                    status.self(),
-                                    divergence.firstIndex(),
-                                    divergence.committed().index()));
+            return Readiness.notReady(Cause.REFUSED, describe(guard, divergence));
         }
         String founding = guard.founding().describe();
         if (founding != null) {
@@ -58,30 +52,31 @@ public record ReadinessRules(
                     ? Readiness.notReady(Cause.REFUSED, founding)
                     : noLeader(founding);
         }
-        if (driver.isRefused()) {
+        if (guard.isRefused()) {
             return Readiness.notReady(
                     Cause.REFUSED,
                     "this member's data directory is refused as an older or a second copy; "
                             + new Advice(wording()).readmit(wording().id(status.self())));
         }
-        if (driver.repairs().state().isHalted()) {
+        if (driver.parts.repairs.state().isHalted()) {
             return Readiness.notReady(
                     Cause.REPAIRING,
                     "this member cannot apply the entries after index %d, because its store is damaged; %s"
-                            .formatted(status.lastApplied(), driver.repairs().state().remedy()));
+                            .formatted(
+                                    status.lastApplied(), driver.parts.repairs.state().remedy()));
         }
-        if (driver.repairs().state().stage().isOutOfService()) {
+        if (driver.parts.repairs.state().stage().isOutOfService()) {
             return Readiness.notReady(
                     Cause.REPAIRING,
                     "this member is replacing its damaged store with another member's snapshot");
         }
-        if (driver.repairs().awaitsSnapshot()) {
+        if (driver.parts.repairs.awaitsSnapshot()) {
             return Readiness.notReady(
                     Cause.REPAIRING,
                     describeWait(status)
                             + "; this member needs another member's snapshot to repair its store");
         }
-        Stall stall = driver.monitor().stall();
+        Stall stall = driver.parts.monitor.stall();
         if (status.leader() == null) {
             // The cause decides what a member does without a quorum, so no stall may hide it.
             Readiness alone = noLeader(describeWait(status));
@@ -97,7 +92,8 @@ public record ReadinessRules(
         }
         if (stall != null) {
             // Released programs know a stuck state machine by these causes.
-            Cause cause = driver.isBehind() || startup.isOpen() ? Cause.BEHIND : Cause.CATCHING_UP;
+            Cause cause =
+                    driver.isBehind() || startup.hasCaughtUp() ? Cause.BEHIND : Cause.CATCHING_UP;
             return Readiness.notReady(
                     cause, Stage.APPLY, stall.describe() + "; " + describeWait(status));
         }
@@ -105,7 +101,7 @@ public record ReadinessRules(
             return Readiness.notReady(
                     Cause.BEHIND, "this member lags behind the leader: " + describeWait(status));
         }
-        if (!startup.isOpen()) {
+        if (!startup.hasCaughtUp()) {
             return Readiness.notReady(
                     Cause.CATCHING_UP, describeWait(status) + describeHold(status));
         }
@@ -117,14 +113,22 @@ public record ReadinessRules(
      * A leader of release 0.8.0 may hold the cluster at a version that this member cannot serve.
      */
     private String describeHold(Status status) {
-        VersionSupport leader = driver.versions().advertisedBy(requireNonNull(status.leader()));
-        int version = driver.versions().applied();
+        VersionSupport leader = driver.parts.versions.advertisedBy(requireNonNull(status.leader()));
+        int version = driver.parts.versions.applied();
         return leader == null
                         || version >= ClusterVersion.MINIMUM
                         || leader.highest() >= ClusterVersion.LATEST
                 ? ""
                 : "; if the cluster stays at version %d, transfer the leadership to an upgraded member, which raises it"
                         .formatted(version);
+    }
+
+    static String describe(BootGuard guard, Divergence divergence) {
+        return new Advice(guard.wording())
+                .keepsLostEntries(
+                        guard.identity().memberId(),
+                        divergence.firstIndex(),
+                        divergence.committed().index());
     }
 
     private Wording wording() {
@@ -150,7 +154,7 @@ public record ReadinessRules(
                                         wording().ids(guard.refusedPeers()),
                                         new Advice(wording()).majority())
                         : describeProgress(status, stats.get());
-        int damaged = driver.repairs().damagedCount();
+        int damaged = driver.parts.repairs.damagedCount();
         return damaged == 0
                 ? wait
                 : wait + "; " + damaged + " damaged log entries are not repaired yet";

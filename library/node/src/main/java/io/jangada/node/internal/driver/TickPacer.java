@@ -23,6 +23,7 @@ final class TickPacer {
 
     private long workedAtNanos;
     private long heardAtNanos;
+    private long lastTickNanos;
 
     TickPacer(Config config, long now) {
         this.tickNanos = config.tick();
@@ -30,6 +31,15 @@ final class TickPacer {
         this.idleAfterNanos = IDLE_AFTER_ELECTION_TIMEOUTS * config.core().electionTimeoutMin();
         this.workedAtNanos = now;
         this.heardAtNanos = now;
+        this.lastTickNanos = now - tickNanos;
+    }
+
+    void onTick(long now) {
+        lastTickNanos = now;
+    }
+
+    long lastTickNanos() {
+        return lastTickNanos;
     }
 
     /** Notes that the member has work beside heartbeats, or waits for some to finish. */
@@ -52,13 +62,10 @@ final class TickPacer {
         return heartbeatNanos + 2 * tickNanos;
     }
 
-    /**
-     * The least time between two ticks. A busy host stretches it like the timers, up to a limit.
-     */
-    long tickNanos(Protocol protocol) {
-        return protocol.isQuiet()
-                ? tickNanos
-                : tickNanos * Math.min(protocol.slowdown(), TICK_SLOWDOWN_MAX);
+    /** A busy host stretches the time between two ticks like the timers, up to a limit. */
+    boolean isTickDue(Protocol protocol, long now) {
+        int slowdown = protocol.isQuiet() ? 1 : Math.min(protocol.slowdown(), TICK_SLOWDOWN_MAX);
+        return now - lastTickNanos >= tickNanos * slowdown;
     }
 
     /** Returns at least one tick. */

@@ -11,7 +11,7 @@ record ApplyAgent(Driver<?> driver, Applier<?> applier, IndexWaiters waiters, Qu
         implements Agent {
     @Override
     public boolean doWork() {
-        driver.monitor().apply().onTurnStarted();
+        driver.parts.monitor.apply().onTurnStarted();
         boolean worked = applier.doWork();
         waiters.completeApplied();
         worked |= queries.runQueued();

@@ -44,7 +44,6 @@ import io.jangada.node.internal.driver.CommitHint;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.driver.LatencyReporter;
 import io.jangada.node.internal.driver.ReadinessRules;
-import io.jangada.node.internal.driver.StartupGate;
 import io.jangada.node.internal.driver.WalEvents;
 import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.observe.Instruments;
@@ -58,6 +57,7 @@ import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.queue.PendingReads;
 import io.jangada.node.internal.queue.ProposalCompletion;
+import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.queue.SnapshotImport;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
@@ -66,6 +66,7 @@ import io.jangada.node.internal.snapshot.SnapshotExporter;
 import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.WriteAheadLog;
+import io.jangada.node.internal.thread.WakeSignal;
 import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wire.ProposalId;
@@ -91,6 +92,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -112,9 +114,6 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     /** A larger command is split, even if it fits an entry. */
     private static final int UNSPLIT_BYTES_MAX = 4 << 20;
 
-    /** At the default rate limit, this is enough to write and verify about 18 GiB. */
-    private static final Duration SAVE_SNAPSHOT_TIMEOUT = Duration.ofMinutes(10);
-
     /** A longer timeout is shortened to this, so that its deadline cannot overflow. */
     private static final Duration TIMEOUT_MAX = Duration.ofDays(365);
 
@@ -124,6 +123,10 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     // NodeRuntime adds the agents that need real threads to these two.
     public final MemberContext<R> context;
     public final Driver<R> driver;
+
+    // Only a member with threads runs the watchdog.
+    final RequestWatchdog watchdog;
+    final WakeSignal watchdogSignal = new WakeSignal();
 
     final CommandValidator commands;
     final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -141,7 +144,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     private final IndexWaiters indexWaiters;
     private final NodeMetrics metrics;
     private final SnapshotWorker snapshotWorker;
-    private final StartupGate startupGate;
+
     private final ReadinessRules readiness;
     private final CatchUpWorker catchUp;
     private final SessionProposer<R> sessions;
@@ -184,8 +187,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
                         config.core().electionTimeoutMin() / 1_000_000,
                         wakes.driver(),
                         budget.unwritten);
-        inbox.publishGuard(guard);
-        inbox.publishVersions(versions, state::clusterVersion);
+
         this.proposals =
                 new PendingProposals<>(
                         config.proposalsMax(), config.proposalBytesMax(), budget.proposals);
@@ -207,9 +209,9 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
                         wakes.apply());
         CodecSupport support =
                 CommandValidator.supportOf(machine, applier.entries().sessions().hasCodec());
-        inbox.publishCodecs(
-                new PeerCodecs(config.self(), support, new AppliedCluster(this, state)));
-        this.commands = new CommandValidator(config, machine, inbox.codecs());
+        PeerCodecs codecs = new PeerCodecs(config.self(), support, new AppliedCluster(this, state));
+        inbox.publish(guard, codecs, versions, state::clusterVersion);
+        this.commands = new CommandValidator(config, machine, codecs);
         this.queries = new QueryRunner(applier, config.readsMax(), clock, turnNanos);
         this.indexWaiters = new IndexWaiters(applier, config.readsMax());
         LatencyReporter latencies = new LatencyReporter(clock);
@@ -268,16 +270,22 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
                         latencies,
                         List.of(queries.queue(), indexWaiters.queue(), applier.backups().queue()));
         this.metrics = new MemberMetrics(driver, context, queries);
-        this.startupGate = new StartupGate();
-        this.readiness =
-                new ReadinessRules(driver, startupGate, guard, this::stats, context.inbox());
         this.catchUp =
                 new CatchUpWorker(
                         driver,
-                        startupGate,
                         hint,
                         () -> startRead(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED),
                         budget.idle.hintPauseNanos());
+        this.readiness = new ReadinessRules(driver, catchUp, guard, this::stats, inbox);
+        this.watchdog =
+                new RequestWatchdog(
+                        clock,
+                        driver::turnNanos,
+                        config.requestTimeout(),
+                        proposals,
+                        reads,
+                        driver.parts.requestQueues,
+                        watchdogSignal);
         this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
         budget.open();
         wal.scrubber().setPolicy(ScrubPolicy.DEFAULT);
@@ -377,11 +385,8 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
         return ByteQueue.join(applier.state().sessions().encode());
     }
 
-    /** Called after a request was queued, on the caller's thread. */
-    void onRequest() {}
-
     private <O> CompletableFuture<O> queued(CompletableFuture<O> request) {
-        onRequest();
+        watchdog.alert();
         return request;
     }
 
@@ -400,7 +405,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
         if (proposals.offerAll(batch)) {
             wakes.driver().run();
         }
-        onRequest();
+        watchdog.alert();
     }
 
     /** Prepares a proposal for the log, or answers it. */
@@ -412,7 +417,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
             pending.fail(Reason.TOO_LARGE);
         } else if (diskFull && !mayUseReserve(pending)) {
             pending.fail(Reason.NO_SPACE);
-        } else if (refused != null) {
+        } else if (refused != null && (refused != Reason.BUSY || pending.reserve == 0)) {
             pending.fail(refused);
         } else {
             pending.fragmented = pending.command.size() > unsplitBytesMax;
@@ -436,7 +441,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     }
 
     private boolean isOverloaded() {
-        return driver.commits().backlogEntries() > config.applyLagMax()
+        return driver.parts.commits.backlogEntries() > config.applyLagMax()
                 || context.budget().isHostOverloaded();
     }
 
@@ -464,7 +469,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
         if (driver.isBehind()) {
             return CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.BEHIND));
         }
-        CompletableFuture<ReadOutcome> read = startupGate.track(reads.offer(mode, kind));
+        CompletableFuture<ReadOutcome> read = catchUp.track(reads.offer(mode, kind));
         wakes.driver().run();
         return read;
     }
@@ -507,14 +512,11 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     }
 
     @Override
-    public CompletableFuture<SaveSnapshotOutcome> saveSnapshot() {
-        return saveSnapshot(SAVE_SNAPSHOT_TIMEOUT);
-    }
-
-    @Override
     public CompletableFuture<SaveSnapshotOutcome> saveSnapshot(Duration timeout) {
         return queued(
-                driver.snapshotSaver()
+                driver.parts
+                        .snapshots
+                        .saver()
                         .requests()
                         .submit(applier.lastApplied(), deadlineAfter(timeout)));
     }
@@ -535,7 +537,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
         if (isStopped()) {
             return List.of();
         }
-        FollowerTracker.View view = driver.published().followers().view();
+        FollowerTracker.View view = driver.parts.followers.view();
         return view.peers().stream().map(peer -> describe(peer, view)).toList();
     }
 
@@ -554,17 +556,17 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
 
     @Override
     public void addListener(NodeListener listener) {
-        driver.published().listeners().add(listener);
+        driver.parts.listeners.add(listener);
     }
 
     @Override
     public void removeListener(NodeListener listener) {
-        driver.published().listeners().remove(listener);
+        driver.parts.listeners.remove(listener);
     }
 
     @Override
     public boolean hasCaughtUp() {
-        return startupGate.isOpen() && !driver.isRefused();
+        return catchUp.hasCaughtUp() && !inbox.bootGuard().isExcluded();
     }
 
     /** It relies on the agent {@link #catchUpWorker}. */
@@ -580,7 +582,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
         if (now.cause() == Readiness.Cause.STOPPED || now.cause() == Readiness.Cause.REPAIRING) {
             return now;
         }
-        return startupGate.isOpen() ? Readiness.READY : driver.published().localState().load();
+        return catchUp.hasCaughtUp() ? Readiness.READY : driver.parts.localState.load();
     }
 
     /**
@@ -602,11 +604,6 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     }
 
     @Override
-    public CompletableFuture<ImageOutcome> snapshot() {
-        return snapshot(SAVE_SNAPSHOT_TIMEOUT);
-    }
-
-    @Override
     public CompletableFuture<ImageOutcome> snapshot(Duration captureTimeout) {
         return queued(
                 applier.backups()
@@ -615,12 +612,18 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
 
     @Override
     public CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next) {
-        CompletableFuture<ChangeOutcome> done = new CompletableFuture<>();
-        inbox.report(new DriverInbox.ChangeRequested(expected, next, done));
+        var request = new DriverInbox.ChangeRequested(expected, next, new CompletableFuture<>());
+        return askDriver(request, request.done(), ChangeOutcome.Unknown::new);
+    }
+
+    private <O> CompletableFuture<O> askDriver(
+            DriverInbox.Event request, CompletableFuture<O> done, Function<Reason, O> failure) {
+        inbox.report(request);
         if (driver.isStopped()) {
-            done.complete(new ChangeOutcome.Unknown(Reason.STOPPED));
+            // The event may have been queued after the driver failed all pending requests.
+            done.complete(failure.apply(Reason.STOPPED));
         }
-        return done;
+        return watchdog.track(done, failure);
     }
 
     @Override
@@ -639,7 +642,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
 
     @Override
     public Members members() {
-        return driver.published().members();
+        return driver.members();
     }
 
     @Override
@@ -649,7 +652,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
 
     @Override
     public SortedMap<ServerId, VersionSupport> memberVersions() {
-        return driver.versions().advertisedBy(members());
+        return driver.parts.versions.advertisedBy(members());
     }
 
     @Override
@@ -659,13 +662,8 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
 
     @Override
     public CompletableFuture<TransferOutcome> transferLeadership(@Nullable ServerId to) {
-        CompletableFuture<TransferOutcome> done = new CompletableFuture<>();
-        inbox.report(new DriverInbox.TransferRequested(to, done));
-        if (driver.isStopped()) {
-            // The event may have been queued after the driver failed all pending requests.
-            done.complete(new TransferOutcome.Failed(Reason.STOPPED));
-        }
-        return done;
+        var request = new DriverInbox.TransferRequested(to, new CompletableFuture<>());
+        return askDriver(request, request.done(), TransferOutcome.Failed::new);
     }
 
     /** Reports that an agent has failed; the driver then stops the whole member. */
@@ -719,12 +717,12 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     /** Its applied index may be one tick old. */
     @Override
     public Status status() {
-        return driver.published().status();
+        return driver.status();
     }
 
     /** Like {@link #status}, with the applier's own index. */
     public Status currentStatus() {
-        Status status = driver.published().status();
+        Status status = driver.status();
         long applied = Math.min(applier.lastApplied(), status.commitIndex());
         return applied <= status.lastApplied()
                 ? status
@@ -775,7 +773,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
                 wal.bytes(),
                 snapshotWorker.downloadProgress().bytes(),
                 snapshotWorker.downloadProgress().totalBytes(),
-                driver.commits().restoreCount(),
+                driver.parts.commits.restoreCount(),
                 snapshotWorker.corruptSnapshots());
     }
 
@@ -793,7 +791,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
                 inbox.appendBytes(),
                 inbox.chunkFrames(),
                 inbox.chunkBytes(),
-                driver.commits().unappliedBytes(),
+                driver.parts.commits.unappliedBytes(),
                 wal.queuedBytes(),
                 wal.recentBytes(),
                 applier.entries().trackedBoots());
@@ -806,26 +804,14 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
      * @throws UncheckedIOException if the write-ahead log cannot be closed
      */
     @Override
-    public void close() {
+    public void close(Duration timeout) {
         closeFiles();
         closed.complete(null);
     }
 
-    /** There is no thread to wait for. */
-    @Override
-    public void close(Duration timeout) {
-        close();
-    }
-
-    /** A hand-over would need turns, so the owner of the agents has to transfer leadership. */
-    @Override
-    public void stop() {
-        close();
-    }
-
     @Override
     public void stop(Duration closeTimeout) {
-        close();
+        close(closeTimeout);
     }
 
     @Override

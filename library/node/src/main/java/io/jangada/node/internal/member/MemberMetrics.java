@@ -52,7 +52,7 @@ record MemberMetrics(Driver<?> driver, MemberContext<?> context, QueryRunner que
 
     @Override
     public long snapshotsWritten() {
-        return driver.snapshotSaver().completedWrites();
+        return driver.parts.snapshots.saver().completedWrites();
     }
 
     @Override
@@ -72,27 +72,27 @@ record MemberMetrics(Driver<?> driver, MemberContext<?> context, QueryRunner que
 
     @Override
     public int damagedEntries() {
-        return driver.repairs().damagedCount();
+        return driver.parts.repairs.damagedCount();
     }
 
     @Override
     public long damagedEntriesFound() {
-        return driver.repairs().foundCount();
+        return driver.parts.repairs.foundCount();
     }
 
     @Override
     public long entriesRepaired() {
-        return driver.repairs().repairedCount();
+        return driver.parts.repairs.repairedCount();
     }
 
     @Override
     public boolean awaitsRepairSnapshot() {
-        return driver.repairs().awaitsSnapshot();
+        return driver.parts.repairs.awaitsSnapshot();
     }
 
     @Override
     public boolean isRepairSnapshotPromised() {
-        return driver.repairs().isSnapshotPromised();
+        return driver.parts.repairs.isSnapshotPromised();
     }
 
     @Override
@@ -107,11 +107,11 @@ record MemberMetrics(Driver<?> driver, MemberContext<?> context, QueryRunner que
 
     @Override
     public void addLatencyListener(LatencyListener listener) {
-        driver.published().latencies().add(listener);
+        driver.parts.latencies.add(listener);
     }
 
     @Override
     public void removeLatencyListener(LatencyListener listener) {
-        driver.published().latencies().remove(listener);
+        driver.parts.latencies.remove(listener);
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.node.internal.member;
 
-import io.jangada.node.ChangeOutcome;
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.Config;
 import io.jangada.node.DurableStateMachine;
@@ -10,7 +9,6 @@ import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.StateMachine;
 import io.jangada.node.Stop;
-import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.NodeWording;
@@ -23,9 +21,7 @@ import io.jangada.node.internal.log.MemberNames;
 import io.jangada.node.internal.log.RaftEventLogger;
 import io.jangada.node.internal.log.StallLogger;
 import io.jangada.node.internal.observe.Instruments;
-import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.SnapshotFailed.Step;
-import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.DigestProgress;
 import io.jangada.node.internal.runtime.RandomSource;
@@ -48,8 +44,6 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Probes;
-
-import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -80,7 +74,6 @@ public final class NodeRuntime<R> extends Member<R> {
     /** How long {@link #close} waits for a durable state machine's flush, and how often it asks. */
     private static final long CLOSE_FLUSH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(20);
     private static final long FLUSH_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final String HAND_OVER_FAILURE =
@@ -92,7 +85,6 @@ public final class NodeRuntime<R> extends Member<R> {
     private final AgentRunner threads;
     private final System.Logger logger;
     private final AsyncLogger log;
-    private final RequestWatchdog watchdog;
 
     /** Apart from the other threads, because it runs until they have ended. */
     private final AgentRunner watchdogThread;
@@ -161,17 +153,8 @@ public final class NodeRuntime<R> extends Member<R> {
         threads.start("snapshot", snapshotWorker(), snapshot, idleNanos);
 
         WakeSignal append = Objects.requireNonNull(disk.get(Lane.APPEND));
-        WakeSignal watchdogSignal = new WakeSignal();
-        this.watchdog =
-                new RequestWatchdog(
-                        scheduler,
-                        config.requestTimeout(),
-                        context.proposals(),
-                        context.reads(),
-                        driver.requestQueues(),
-                        watchdogSignal);
         threads.setFailureSignal(watchdog::alert);
-        Agent raft = new RaftAgent(driver, context.applier(), append, watchdog);
+        Agent raft = new RaftAgent(driver, context.applier(), append);
         threads.startNonBlocking("raft", raft, raftSignal, idleNanos);
         var stalls =
                 new StallLogger(
@@ -180,15 +163,10 @@ public final class NodeRuntime<R> extends Member<R> {
                         threads.stackOf("raft"),
                         threads.stackOf("apply"),
                         log);
-        driver.monitor().setListener(stalls);
+        driver.parts.monitor.setListener(stalls);
         this.watchdogThread = scheduler.newRunner(config.self().toString(), this::fail, null);
         watchdogThread.start(
                 "watchdog", Agent.of(this::watch, watchdog::patience), watchdogSignal, idleNanos);
-    }
-
-    @Override
-    void onRequest() {
-        watchdog.alert();
     }
 
     /**
@@ -196,12 +174,12 @@ public final class NodeRuntime<R> extends Member<R> {
      * lost.
      */
     public void proposeTestEntry() {
-        context.inbox().report(new DriverInbox.TestEntryRequested());
+        context.inbox().execute(driver.parts.proposals::proposeTestEntry);
     }
 
     /** Proposes an entry at which the members that expect it hash their state. It may be lost. */
     public void proposeMarker(Bytes marker) {
-        context.inbox().report(new DriverInbox.MarkerRequested(marker));
+        context.inbox().execute(() -> driver.parts.proposals.proposeDuplicate(marker));
     }
 
     /** See {@link StateDigests#poll}. */
@@ -256,18 +234,18 @@ public final class NodeRuntime<R> extends Member<R> {
 
     /** Whether another member gets work done that this one does not, or may do so unseen. */
     public boolean isOutpaced() {
-        return driver.monitor().isOutpaced();
+        return driver.parts.monitor.isOutpaced();
     }
 
     /** Whether this member's disk is full, and another member's is not. */
     public boolean isFullAlone() {
-        return driver.monitor().isFullAlone();
+        return driver.parts.monitor.isFullAlone();
     }
 
     private boolean watch() {
         if (!closing.get()) { // Closing the transport ends its event loops.
             threads.reportFailures();
-            driver.monitor().watchRaftThread();
+            driver.parts.monitor.watchRaftThread();
         }
         return watchdog.doWork();
     }
@@ -416,23 +394,8 @@ public final class NodeRuntime<R> extends Member<R> {
     }
 
     @Override
-    public CompletableFuture<ChangeOutcome> changeMembers(Members expected, Members next) {
-        return watchdog.track(super.changeMembers(expected, next), ChangeOutcome.Unknown::new);
-    }
-
-    @Override
-    public CompletableFuture<TransferOutcome> transferLeadership(@Nullable ServerId to) {
-        return watchdog.track(super.transferLeadership(to), TransferOutcome.Failed::new);
-    }
-
-    @Override
     public Status status() {
         return currentStatus();
-    }
-
-    @Override
-    public void stop() {
-        stop(CLOSE_TIMEOUT);
     }
 
     @Override
@@ -470,11 +433,6 @@ public final class NodeRuntime<R> extends Member<R> {
                     "flushing the state machine failed; the next start applies the rest again",
                     failure);
         }
-    }
-
-    @Override
-    public void close() {
-        close(CLOSE_TIMEOUT);
     }
 
     @Override

@@ -1,8 +1,6 @@
 package io.jangada.node.internal.member;
 
 import io.jangada.node.internal.apply.Applier;
-import io.jangada.node.internal.driver.Driver;
-import io.jangada.node.internal.queue.RequestWatchdog;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.thread.WakeSignal;
 
@@ -11,11 +9,10 @@ import io.jangada.node.internal.thread.WakeSignal;
  * would otherwise fsync the turn's first append alone, costing two fsyncs, acknowledgements and
  * commits for one batch.
  */
-record RaftAgent(Driver<?> driver, Applier<?> applier, WakeSignal append, RequestWatchdog watchdog)
-        implements Agent {
+record RaftAgent(Agent driver, Applier<?> applier, WakeSignal append) implements Agent {
     @Override
     public boolean doWork() {
-        watchdog.onDriverTurn();
+
         applier.wakeForMaintenance();
         append.defer();
         try {
@@ -27,8 +24,6 @@ record RaftAgent(Driver<?> driver, Applier<?> applier, WakeSignal append, Reques
 
     @Override
     public long patience(long usualNanos) {
-        long nanos = driver.patience(usualNanos);
-        watchdog.onDriverSleeps(nanos);
-        return nanos;
+        return driver.patience(usualNanos);
     }
 }

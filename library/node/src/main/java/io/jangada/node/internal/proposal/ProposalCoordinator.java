@@ -14,7 +14,6 @@ import io.jangada.node.internal.membership.VersionTracker;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.AdaptiveProposalLimit;
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.session.SessionExpirer;
 import io.jangada.node.internal.storage.WriteAheadLog;
@@ -56,7 +55,7 @@ public final class ProposalCoordinator<R> {
     private final ProposalBatcher batcher = new ProposalBatcher();
     private final TimeProposer time;
     private final ProposalForwarder<R> forwarder;
-    private final ForwardTimeout forwardTimeout;
+
     private final AdaptiveProposalLimit proposalLimit;
     private final SessionExpirer sessionExpirer;
     private final EntryPhaseTracker phases;
@@ -82,16 +81,15 @@ public final class ProposalCoordinator<R> {
         this.versions = versions;
         this.leader = runner.leader();
         this.wal = member.wal();
-        this.ownBytesMax = Math.max(ForwardWindow.BYTES_MIN, wal.limits().queueBytesMax() / 2);
+        this.ownBytesMax =
+                Math.max(ProposalForwarder.WINDOW_BYTES_MIN, wal.limits().queueBytesMax() / 2);
         this.applier = member.applier();
         this.proposals = member.proposals();
-        this.forwarder = new ProposalForwarder<>(member, this);
-        this.time =
-                new TimeProposer(
-                        member, runner, this::proposeNodeCommand, forwarder::neededVersion);
+        this.forwarder = new ProposalForwarder<>(member, leader, this);
+        this.time = new TimeProposer(member, runner, this::proposeNodeCommand);
 
         this.phases = new EntryPhaseTracker(member);
-        this.forwardTimeout = new ForwardTimeout(config.core().electionTimeoutMin());
+
         this.proposalLimit =
                 new AdaptiveProposalLimit(
                         config.proposalsMax(),
@@ -129,12 +127,8 @@ public final class ProposalCoordinator<R> {
 
     /** Precedes {@link #dispatch} in a review. Returns whether it has proposed anything. */
     public boolean review(long now, boolean ticked) {
-        if (ticked
-                && forwardTimeout.checkExpired(
-                        runner.protocol().coreTime(now),
-                        hasForwardedProposals(),
-                        proposals.appliedSequence())) {
-            forwarder.resendNewest();
+        if (ticked) {
+            forwarder.resendIfSilent(runner.protocol().coreTime(now));
         }
         if (!time.isTimed()) {
             time.updateMode();
@@ -149,10 +143,12 @@ public final class ProposalCoordinator<R> {
 
     /** Releases a batch if one is due. */
     public boolean dispatch(long now, boolean ticked) {
-        forwarder.collect();
+        if (proposals.isAnyOvertaken()) {
+            proposals.renumberOvertaken();
+        }
         boolean due =
                 batcher.checkDue(
-                        now, forwarder.unsentCount(), proposals.completedSingles(), chooseLinger());
+                        now, proposals.collect(), proposals.completedSingles(), chooseLinger());
         boolean proposed =
                 time.holdsForwards()
                         ? dispatchTimed(now, due, ticked)
@@ -187,7 +183,7 @@ public final class ProposalCoordinator<R> {
     }
 
     public void onAppended(Output.Append append, List<Payload> payloads) {
-        forwarder.onAppended();
+        forwarder.onSent(true);
         if (proposals.hasHadPhaseListener()) {
             phases.onAppended(append, payloads);
         }
@@ -217,13 +213,6 @@ public final class ProposalCoordinator<R> {
                 : Math.min(nanos, member.electionTimeoutNanos());
     }
 
-    /** Whether a proposal of this member was forwarded to another member and is not applied yet. */
-    private boolean hasForwardedProposals() {
-        return leader.id() != null
-                && !leader.isSelf()
-                && proposals.pending() > forwarder.unsentCount();
-    }
-
     private boolean propose(long now, List<DriverInbox.FrameReceived> forwards, long sequenceMax) {
         for (int i = 0; i < forwards.size(); i++) {
             runner.receive(forwards.get(i));
@@ -233,7 +222,7 @@ public final class ProposalCoordinator<R> {
 
     /** Commands that arrive during a round wait for the next, or their timers would be short. */
     private boolean proposeWithTime(long now, boolean due) {
-        long last = forwarder.lastUnsentSequence();
+        long last = proposals.lastUnsentSequence();
         boolean hasBatch = due && (batcher.hasForwards() || last > timedSequence);
         boolean started = time.tryStartRound(hasBatch);
         if (started) {
@@ -390,10 +379,10 @@ public final class ProposalCoordinator<R> {
         proposals.failUndelivered(now, Reason.TIMED_OUT);
         proposalLimit.observeApplier(now, commitIndex, applier.lastApplied());
         proposals.updateLimit(now, proposalLimit);
-        if (leader.id() == null) {
-            forwarder.enterUnsent(Phase.QUORUM);
-        } else if (forwarder.unsentCount() > 0 && (wal.full() || !leavesRoomForForwards())) {
-            forwarder.enterUnsent(Phase.DISK);
+        if (proposals.hasHadPhaseListener()
+                && (leader.id() == null || wal.full() || !leavesRoomForForwards())) {
+            Phase awaited = leader.id() == null ? Phase.QUORUM : Phase.DISK;
+            proposals.unsent().forEach(pending -> pending.enter(awaited));
         }
     }
 

@@ -4,8 +4,8 @@ import io.jangada.node.Config;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.codec.PeerCodecs;
+import io.jangada.node.internal.context.KnownLeader;
 import io.jangada.node.internal.context.MemberContext;
-import io.jangada.node.internal.queue.ForwardWindow;
 import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.queue.PendingProposals;
 import io.jangada.node.internal.timing.Phase;
@@ -18,7 +18,6 @@ import io.jangada.raft.Refusal;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,54 +27,82 @@ import java.util.List;
  * it otherwise. Owned by the driver.
  */
 public final class ProposalForwarder<R> {
+    /** No window is full with less. */
+    static final long WINDOW_BYTES_MIN = 512 << 10;
+
+    private static final int WINDOWS_PER_QUEUE = 4;
+
     private final Config config;
     private final long boot;
     private final NodeState state;
+    private final KnownLeader leader;
     private final PendingProposals<R> proposals;
     private final ProposalCoordinator<R> coordinator;
     private final FragmentSender fragments;
-    private final ForwardWindow window;
 
-    private final ArrayDeque<PendingProposal<R>> unsentQueue = new ArrayDeque<>();
+    /**
+     * A leader drops the forwarded commands that its WAL's queue has no room for, so a follower
+     * keeps a burst until its earlier commands are applied. Its own queue stands for the leader's.
+     */
+    private final long windowBytes;
+
+    private boolean windowFull;
+
+    /** Lets one batch pass a full window. A leader that is only slow must not get a second one. */
+    private boolean probing;
+
+    /** When a proposal was last applied or resent, or none was in flight; on the core's clock. */
+    private long progressAtNanos;
+
+    private long appliedSequence;
 
     /** The proposals that the core is being given. Empty between two batches. */
     private final ArrayList<PendingProposal<R>> batch = new ArrayList<>(0);
-
-    /** How many of the newest sent proposals must be resent. */
-    private int resendCount;
 
     /** True if the last batch was not accepted. It is retried at the next tick or leader change. */
     private boolean blocked;
 
     private @Nullable Refusal rejection;
     private boolean sent;
-    private boolean forwarded;
 
-    ProposalForwarder(MemberContext<R> member, ProposalCoordinator<R> coordinator) {
+    ProposalForwarder(
+            MemberContext<R> member, KnownLeader leader, ProposalCoordinator<R> coordinator) {
         this.config = member.config();
         this.boot = member.boot();
         this.state = member.applier().state();
+        this.leader = leader;
         this.proposals = member.proposals();
         this.coordinator = coordinator;
         this.fragments =
                 new FragmentSender(
                         config.core(), member.wal(), member.applier().entries()::assembledBytes);
-        this.window = new ForwardWindow(member.wal().limits().queueBytesMax());
+        long queueBytes = member.wal().limits().queueBytesMax();
+        this.windowBytes = Math.max(WINDOW_BYTES_MIN, queueBytes / WINDOWS_PER_QUEUE);
     }
 
     /** Resends all sent proposals because they may be lost. Duplicates are harmless. */
     public void resendAll() {
-        resendCount = Integer.MAX_VALUE;
+        proposals.resendFrom(0);
         fragments.rewind();
     }
 
     /**
-     * Resends only the newest proposal, for the case that proposals are either lost or the leader
-     * is slow. Once it is applied, all older unapplied ones are known to be lost and get new
-     * sequence numbers.
+     * Resends the newest forwarded proposal if none was applied for an election timeout. The leader
+     * may merely be slow, so this must add almost no load. Once that proposal is applied, all older
+     * unapplied ones are known to be lost, and get new sequence numbers.
      */
-    public void resendNewest() {
-        resendCount = Math.max(resendCount, 1);
+    void resendIfSilent(long coreNow) {
+        boolean follows = leader.id() != null && !leader.isSelf();
+        long applied = proposals.appliedSequence();
+        if (follows && proposals.sentBytes() > 0 && applied == appliedSequence) {
+            if (coreNow - progressAtNanos < config.core().electionTimeoutMin()) {
+                return;
+            }
+            proposals.resendNewest();
+            probing = true;
+        }
+        appliedSequence = applied;
+        progressAtNanos = coreNow;
     }
 
     /** Allows another attempt, after a tick or a leader change. */
@@ -88,116 +115,53 @@ public final class ProposalForwarder<R> {
         rejection = why;
     }
 
-    /** Called when the current batch was appended to this member's log. */
-    public void onAppended() {
-        sent = true;
-        forwarded = false;
-    }
-
-    /** Called when the current batch was given to the transport. */
-    public void onForwarded(boolean accepted) {
+    /** Called when the current batch was given to this member's log, or to the transport. */
+    public void onSent(boolean accepted) {
         sent = accepted;
-        forwarded = true;
     }
 
     /** Whether further proposals have to wait until forwarded ones are applied. */
     public boolean isWindowFull() {
-        return window.isFull();
-    }
-
-    /** The number of proposals that have not been passed to a leader yet. */
-    public int unsentCount() {
-        return unsentQueue.size();
-    }
-
-    /** The sequence number of the newest unsent proposal, or 0. */
-    long lastUnsentSequence() {
-        return unsentQueue.isEmpty() ? 0 : unsentQueue.getLast().sequence;
-    }
-
-    /** The highest version of the codec that an unsent proposal needs. */
-    int neededVersion() {
-
-        int version = 1;
-        for (PendingProposal<R> pending : unsentQueue) {
-            version = Math.max(version, pending.codecVersion);
-        }
-        return version;
-    }
-
-    /** Tells the listeners of the unsent proposals what holds them back. */
-    void enterUnsent(Phase phase) {
-        if (proposals.hasHadPhaseListener()) {
-            unsentQueue.forEach(pending -> pending.enter(phase));
-        }
-    }
-
-    /** Queues the new proposals and those that must be resent. */
-    void collect() {
-        if (resendCount == 0 && !proposals.isAnyOvertaken()) {
-            proposals.drainNewTo(unsentQueue);
-        } else {
-            collectAgain();
-        }
-    }
-
-    private void collectAgain() {
-        if (resendCount == 1) {
-            window.allowProbe();
-        } else if (resendCount > 1) {
-            window.clear();
-        }
-        unsentQueue.clear();
-        PendingProposals.UnsentProposals<R> unsent = proposals.takeUnsent(resendCount);
-        unsentQueue.addAll(unsent.pending());
-        unsent.unknown().forEach(pending -> pending.fail(Reason.TIMED_OUT));
-        resendCount = 0;
+        return windowFull;
     }
 
     /**
-     * Sends the queued proposals while the coordinator allows it. The driver stops sending while
-     * its own disk is far behind: the other members can commit without that disk, so nothing else
-     * would bound its queue.
+     * Sends the collected proposals while the coordinator allows it, and returns whether there was
+     * progress. The driver stops sending while its own disk is far behind: the other members can
+     * commit without that disk, so nothing else would bound its queue.
      *
      * @param sequenceMax later proposals stay in the queue
      */
     boolean sendBatches(long now, long sequenceMax) {
         boolean worked = false;
-        while (!blocked
-                && !unsentQueue.isEmpty()
-                && unsentQueue.element().sequence <= sequenceMax
-                && coordinator.maySend()) {
-            if (!(unsentQueue.element().fragmented
-                    ? sendFragment(now)
-                    : sendBatch(now, sequenceMax))) {
-                break;
-            }
+        while (!blocked && coordinator.maySend() && sendNext(now, sequenceMax)) {
             worked = true;
         }
         return worked;
     }
 
-    /** Sends the next batch, and returns whether there was progress. */
-    private boolean sendBatch(long now, long sequenceMax) {
-        window.advance(proposals.appliedSequence(), now);
-        if (window.isFull()) {
-            return false;
+    private boolean sendNext(long now, long sequenceMax) {
+        windowFull = !leader.isSelf() && !probing && proposals.sentBytes() >= windowBytes;
+        if (!windowFull) {
+            proposals.takeBatch(batch, sequenceMax, config.core());
         }
-        takeBatch(sequenceMax);
         if (batch.isEmpty()) {
             return false;
         }
         rejection = null;
         sent = false;
-        coordinator.stepCommands(encodeBatch());
-        boolean worked = sent;
+        boolean worked =
+                batch.getFirst().fragmented ? sendFragment(batch.getFirst(), now) : sendBatch();
         if (sent) {
             markSent();
-        } else {
-            worked = requeueBatch();
         }
         batch.clear();
         return worked;
+    }
+
+    private boolean sendBatch() {
+        coordinator.stepCommands(encodeBatch());
+        return sent || requeueBatch();
     }
 
     private List<Payload> encodeBatch() {
@@ -216,30 +180,16 @@ public final class ProposalForwarder<R> {
         return version == 1 ? payloads : withVersion(version, payloads);
     }
 
-    /**
-     * Sends the next fragment of the first queued proposal, and returns whether there was progress.
-     * The proposal stays first until it is applied or expires: a later one that overtook it would
-     * discard its fragments.
-     */
-    private boolean sendFragment(long now) {
-        PendingProposal<R> pending = unsentQueue.element();
-        if (proposals.appliedSequence() >= pending.sequence) {
-            unsentQueue.remove();
-            return true;
-        }
-        Fragment fragment = fragments.next(idOf(pending), pending.command, now);
+    private boolean sendFragment(PendingProposal<R> pending, long now) {
+        ProposalId id = new ProposalId(config.self(), boot, pending.sequence, pending.inSession);
+        Fragment fragment = fragments.next(id, pending.command, now);
         if (fragment == null) {
             return false;
         }
-        sent = false;
         coordinator.stepCommands(
                 withVersion(pending.codecVersion, List.of(EntryCodec.encode(fragment))));
         if (sent) {
-            pending.everSent = true;
             fragments.onSent(fragment);
-        }
-        if (sent && forwarded) {
-            pending.enter(Phase.QUORUM);
         }
         blocked = !sent;
         return sent;
@@ -259,78 +209,33 @@ public final class ProposalForwarder<R> {
     }
 
     private void markSent() {
-        long bytes = 0;
+        probing = false;
         for (int i = 0; i < batch.size(); i++) {
-            PendingProposal<R> pending = batch.get(i);
-            pending.sentToLeader = true;
-            pending.everSent = true;
-            bytes += pending.command.size();
-            if (forwarded) {
-                pending.enter(Phase.QUORUM);
-            }
+            batch.get(i).everSent = true;
         }
-        if (forwarded) {
-            window.add(batch.getLast().sequence, bytes, batch.getLast().deadline);
+        if (!leader.isSelf() && proposals.hasHadPhaseListener()) {
+            batch.forEach(pending -> pending.enter(Phase.QUORUM));
         }
-    }
-
-    private ProposalId idOf(PendingProposal<R> pending) {
-        return new ProposalId(config.self(), boot, pending.sequence, pending.inSession);
-    }
-
-    /** Handles a batch that was not accepted, and returns whether there was progress. */
-    private boolean requeueBatch() {
-        boolean busy = rejection == Refusal.BUSY && batch.removeIf(this::failAsBusy);
-        batch.reversed().forEach(unsentQueue::addFirst);
-        blocked = !busy;
-        return busy;
     }
 
     /**
-     * Fails a proposal as busy unless it was sent before, because BUSY promises that it was not
-     * applied.
+     * Handles a batch that was not accepted, and returns whether there was progress. BUSY promises
+     * that a proposal was not applied, so one that was sent before has to wait.
      */
-    private boolean failAsBusy(PendingProposal<R> pending) {
-        if (pending.everSent) {
-            return false;
+    private boolean requeueBatch() {
+        proposals.resendFrom(batch.getFirst().sequence);
+        blocked = true;
+        for (PendingProposal<R> pending : batch) {
+            if (rejection == Refusal.BUSY && !pending.everSent && proposals.remove(pending)) {
+                pending.fail(Reason.BUSY);
+                blocked = false;
+            }
         }
-        PendingProposal<R> taken = proposals.remove(pending.sequence);
-        if (taken != null) {
-            taken.fail(Reason.BUSY);
-        }
-        return true;
+        return !blocked;
     }
 
-    /** Takes as many commands and bytes as fit into one message, but at least one command. */
-    private void takeBatch(long sequenceMax) {
-
-        long bytes = 0;
-        while (batch.size() < config.core().appendEntriesMax()) {
-            PendingProposal<R> next = unsentQueue.peek();
-            if (next == null || next.fragmented || next.sequence > sequenceMax) {
-                break;
-            }
-            if (next.expired) {
-                unsentQueue.remove();
-                continue;
-            }
-            bytes += ProposalId.BYTES + next.command.size();
-            if (bytes > config.core().appendBytesMax() && !batch.isEmpty()) {
-                break;
-            }
-            batch.add(unsentQueue.remove());
-        }
-    }
-
-    public void expire(long now) {
-        List<PendingProposal<R>> expired = proposals.expire(now);
-        if (!expired.isEmpty()) {
-            expired.forEach(pending -> pending.expired = true);
-            // Their bytes no longer count against the limit, so drop them even if no leader
-            // appears.
-            unsentQueue.removeIf(pending -> pending.expired);
-        }
-        for (PendingProposal<R> pending : expired) {
+    void expire(long now) {
+        for (PendingProposal<R> pending : proposals.expire(now)) {
             Reason unsent = pending.deadline > now ? Reason.BUSY : Reason.NO_LEADER;
             pending.fail(pending.everSent ? Reason.TIMED_OUT : unsent);
         }

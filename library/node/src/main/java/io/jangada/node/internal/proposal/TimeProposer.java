@@ -17,7 +17,6 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -44,7 +43,7 @@ public final class TimeProposer {
     private final MemberContext<?> member;
     private final ProtocolRunner runner;
     private final Predicate<Payload> propose;
-    private final IntSupplier neededVersion;
+
     private final boolean timed;
     private final TimerTable table;
     private final PeerCodecs codecs;
@@ -69,15 +68,7 @@ public final class TimeProposer {
     /** No round for a timer begins before this, since the last one could not fire it. */
     private long retryNanos;
 
-    /**
-     * @param neededVersion the highest version of the codec that an unsent command needs
-     */
-    TimeProposer(
-            MemberContext<?> member,
-            ProtocolRunner runner,
-            Predicate<Payload> propose,
-            IntSupplier neededVersion) {
-        this.neededVersion = neededVersion;
+    TimeProposer(MemberContext<?> member, ProtocolRunner runner, Predicate<Payload> propose) {
         this.member = member;
         this.runner = runner;
         this.propose = propose;
@@ -134,7 +125,12 @@ public final class TimeProposer {
         if (untimed == null && leads) {
             return Mode.TIMED;
         }
-        return codecs.mayNeedTime(untimed, neededVersion.getAsInt()) ? Mode.WAIT : Mode.PLAIN;
+        int version =
+                member.proposals().unsent().stream()
+                        .mapToInt(pending -> pending.codecVersion)
+                        .max()
+                        .orElse(1);
+        return codecs.mayNeedTime(untimed, version) ? Mode.WAIT : Mode.PLAIN;
     }
 
     private boolean isCaughtUpLeader() {

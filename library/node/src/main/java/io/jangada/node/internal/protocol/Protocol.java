@@ -39,13 +39,16 @@ public final class Protocol {
         DONE
     }
 
+    /** For how many election timeouts a second loss of the quorum counts as a repeat. */
+    private static final int QUORUM_LOSS_TIMEOUTS = 60;
+
     private final Raft raft;
     private final ProtocolState state;
     private final LeaseReadGuard leaseGuard;
     private final LogRepairRules repairs;
     private final CopySearch search;
     private final PromotionGate promotions;
-    private final QuorumLossRule quorumLosses;
+
     private final LogRebase rebase;
     private final SeedElectionRule seedElection;
     private Startup startup = Startup.DONE;
@@ -57,7 +60,7 @@ public final class Protocol {
         this.repairs = new LogRepairRules(state);
         this.search = new CopySearch(state);
         this.promotions = new PromotionGate(state);
-        this.quorumLosses = new QuorumLossRule(state);
+
         this.rebase = new LogRebase(state, forced);
         this.seedElection = new SeedElectionRule(state);
     }
@@ -114,7 +117,7 @@ public final class Protocol {
                 if (state.isLeader()) {
                     state.stepDown(
                             "no quorum answers its heartbeats; check its links to the others");
-                    quorumLosses.onQuorumLost();
+                    onQuorumLost();
                 }
             }
             case ProtocolInput.CommitStalled stall -> state.stalledCommits.review(stall);
@@ -156,12 +159,24 @@ public final class Protocol {
             boolean led = state.isLeader();
             state.step(new Input.Tick(coreTime(state.facts.now())), List.of());
             if (led && !state.isLeader()) {
-                quorumLosses.onQuorumLost();
+                onQuorumLost();
             }
         }
         if (restricted && !state.mayVote() && state.isLeader()) {
             state.step(new Input.QuorumSilent());
         }
+    }
+
+    /**
+     * A leader that loses its quorum twice in a short time lets the others campaign first. Its log
+     * is the longest, so it would otherwise win again whenever its flapping links are up. One loss
+     * is no evidence against its links, and the wait would prolong that outage.
+     */
+    private void onQuorumLost() {
+        if (state.timers.isRunning(RuleTimer.QUORUM_LOST)) {
+            state.letOthersCampaignFirst();
+        }
+        state.timers.start(RuleTimer.QUORUM_LOST, QUORUM_LOSS_TIMEOUTS * state.timeoutNanos);
     }
 
     private void onCoreInput(Input input, List<Payload> payloads) {

@@ -13,7 +13,6 @@ import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.handshake.Handshake;
 import io.jangada.node.internal.wire.Payloads;
-import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
@@ -116,29 +115,11 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
     /** The export was dropped, and another may succeed. */
     public record ExportFailed(Snapshot snapshot) implements DurableEvent {}
 
-    /** An event of the repair of a damaged log. */
-    public sealed interface RepairEvent extends Event {}
-
     /** A read has found these entries damaged; {@code where} names the file and the offset. */
-    public record EntriesDamaged(long first, long last, String where) implements RepairEvent {}
-
-    /** The result of reading damaged entries a second time; usually empty. */
-    public record OwnCopyRead(Entries read, List<Payload> payloads) implements RepairEvent {}
-
-    /** Intact copies of damaged entries are durable; {@code source} says where they came from. */
-    public record CopiesPersisted(Entries entries, List<Payload> payloads, String source)
-            implements RepairEvent {}
-
-    /** Entries read from the WAL for a peer whose own are damaged. */
-    public record FetchedForPeer(
-            ServerId to, RepairMessage.EntryRequest request, Entries read, List<Payload> payloads)
-            implements RepairEvent {}
+    public record EntriesDamaged(long first, long last, String where) implements Event {}
 
     /** The state machine has read the parts that a damaged peer asked for. */
-    public record PatchRead(ServerId to, Bytes patch) implements RepairEvent {}
-
-    /** The damaged state machine needs other parts than before. */
-    public record PatchRequestChanged() implements RepairEvent {}
+    public record PatchRead(ServerId to, Bytes patch) implements Event {}
 
     /** This member's own snapshot at {@code index} is durable. */
     public record SnapshotWritten(long index) implements Event {}
@@ -163,14 +144,8 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
     public record TransferRequested(@Nullable ServerId to, CompletableFuture<TransferOutcome> done)
             implements Event {}
 
-    /** A caller wants to see whether an entry can be replicated. */
-    public record TestEntryRequested() implements Event {}
-
-    /** A caller wants the members that expect this marker to hash their state. */
-    public record MarkerRequested(Bytes marker) implements Event {}
-
-    /** A caller has queued a listener or a snapshot request, which the end of a turn serves. */
-    public record TurnRequested() implements Event {}
+    /** Work for the Raft thread, such as the rest of an operation that has waited for the disk. */
+    public record Task(Runnable action) implements Event {}
 
     /**
      * An I/O operation or the state machine failed, or an invariant is broken. The member must
@@ -295,8 +270,11 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
         return electionTimeoutMillis;
     }
 
-    /** Sets the results of {@link #versionSupport} and {@link #clusterVersion}. */
-    public void publishVersions(VersionSupport support, IntSupplier applied) {
+    /** Sets what the transport's handshake reads. Call it before the inbox is shared. */
+    public void publish(
+            BootGuard guard, PeerCodecs peerCodecs, VersionSupport support, IntSupplier applied) {
+        bootGuard = guard;
+        codecs = peerCodecs;
         versionSupport = support;
         clusterVersion = applied;
     }
@@ -306,19 +284,9 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
         removedIds = ids;
     }
 
-    /** Call it before the inbox is shared. */
-    public void publishGuard(BootGuard guard) {
-        bootGuard = guard;
-    }
-
     @Override
     public BootGuard bootGuard() {
         return Objects.requireNonNull(bootGuard);
-    }
-
-    /** Call it before the inbox is shared. */
-    public void publishCodecs(PeerCodecs published) {
-        codecs = published;
     }
 
     @Override
@@ -374,6 +342,11 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
     /** Gives the driver a turn, for state that it polls. */
     public void wakeDriver() {
         wake.run();
+    }
+
+    /** Has the Raft thread run {@code action}, and then review all features. */
+    public void execute(Runnable action) {
+        report(new Task(action));
     }
 
     /** Adds an internal event, which is never dropped. */

@@ -5,32 +5,17 @@ import io.jangada.node.internal.session.ProposalReply;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.timing.PhaseListener;
 import io.jangada.node.internal.timing.ProposalPhases;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-
 /**
  * One proposal, from its submission to its reply. It can be submitted only once. The lock of {@link
- * PendingProposals} guards {@code sequence} and {@code done}; the driver owns the other mutable
+ * PendingProposals} guards {@code sequence} and {@code deadline}; the driver owns the other mutable
  * fields after the submission.
  */
 public final class PendingProposal<R> {
-    private static final VarHandle COMPLETION;
-
-    static {
-        try {
-            COMPLETION =
-                    MethodHandles.lookup()
-                            .findVarHandle(
-                                    PendingProposal.class, "completion", ProposalCompletion.class);
-        } catch (ReflectiveOperationException impossible) {
-            throw new LinkageError(impossible.getMessage(), impossible);
-        }
-    }
-
     public final Bytes command;
 
     /**
@@ -45,6 +30,9 @@ public final class PendingProposal<R> {
     /** True if the command is an encoded session command. */
     public final boolean inSession;
 
+    /** The size of the command as one log entry. */
+    final int entryBytes;
+
     final @Nullable ProposalPhases phases;
 
     public long deadline;
@@ -58,6 +46,12 @@ public final class PendingProposal<R> {
     /** The member's count of applied proposals when the deadline was set. */
     long completedBefore;
 
+    /**
+     * By how many proposals this one may exceed the limit on pending ones. With a reserve, a
+     * backlog of the state machine does not refuse it.
+     */
+    public int reserve;
+
     /** True if the command is split over several log entries. */
     public boolean fragmented;
 
@@ -66,20 +60,17 @@ public final class PendingProposal<R> {
 
     public long sequence;
 
-    /** True if the proposal was sent to the current leader. */
-    public boolean sentToLeader;
-
     /** True if the proposal was ever sent to a leader, so that it may still be applied. */
     public boolean everSent;
-
-    public boolean expired;
-    boolean done;
 
     /** True if the proposal was not submitted in a batch with others. */
     boolean isSingle;
 
-    /** Null once it is claimed, so that a completed proposal holds nothing of its caller. */
-    private @Nullable ProposalCompletion<R> completion;
+    /**
+     * Null once it is claimed, so that a completed proposal holds nothing of its caller. The
+     * proposing thread may read it without the lock until the proposal is queued.
+     */
+    @Nullable ProposalCompletion<R> completion;
 
     /**
      * @param listener follows the proposal through its phases
@@ -93,6 +84,7 @@ public final class PendingProposal<R> {
         this.command = command;
         this.applicationBytes = applicationBytes;
         this.inSession = inSession;
+        this.entryBytes = ProposalId.BYTES + command.size();
         this.phases = listener == null ? null : new ProposalPhases(listener);
         this.completion = completion;
     }
@@ -108,9 +100,10 @@ public final class PendingProposal<R> {
      * Takes the duty to answer the caller, or returns null if another thread has: the applier, the
      * driver and the watchdog may all try.
      */
-    @SuppressWarnings("unchecked")
-    public @Nullable ProposalCompletion<R> claimCompletion() {
-        return (ProposalCompletion<R>) COMPLETION.getAndSet(this, (ProposalCompletion<R>) null);
+    public synchronized @Nullable ProposalCompletion<R> claimCompletion() {
+        ProposalCompletion<R> claimed = completion;
+        completion = null;
+        return claimed;
     }
 
     /** Answers the caller at once, unless it already has an answer. */
@@ -120,11 +113,6 @@ public final class PendingProposal<R> {
             var _ = caller.complete(reply);
             caller.flush();
         }
-    }
-
-    /** Exact only on the thread that has created the proposal, until it is queued. */
-    boolean isAnswered() {
-        return completion == null;
     }
 
     public void fail(Reason why) {

@@ -3,45 +3,41 @@ package io.jangada.node.internal.queue;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.timing.ProposalPhases;
-import io.jangada.raft.internal.check.Check;
+import io.jangada.raft.Settings;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * This member's proposals from submission to completion, bounded by count and by bytes.
  *
- * <p>Three kinds of threads meet here: callers add proposals, the driver takes new ones and expires
- * old ones, and the applier completes them. One lock, held briefly, is cheaper than the queues that
- * would avoid it. Callers are answered outside the lock.
+ * <p>Proposals are sent and applied in the order of their sequence numbers, so they pass through
+ * two queues. A resend moves them back. One that a later proposal has <em>overtaken</em> was not
+ * applied, and never will be under its number, because deduplication drops every such copy.
+ *
+ * <p>Three kinds of threads meet here: callers add proposals, the driver sends and expires them,
+ * and the applier completes them. One lock, held briefly, is cheaper than the queues that would
+ * avoid it. Callers are answered outside the lock.
  */
 public final class PendingProposals<R> {
     /** The heap that a proposal takes beside its command: itself and its completion. */
     private static final int OVERHEAD_BYTES = 256;
 
-    private static final int SHARED_SLOTS_MIN = 16;
-
-    /** Grows to twice as many slots as proposals, so that a free slot is always near. */
-    private @Nullable PendingProposal<R>[] slots;
-
-    private final int slotsMin;
     private final MemoryShare account;
-
-    /** Whether a proposal was added since the last {@link #shrinkIfEmpty}. */
-    private boolean offered;
-
     private final long bytesMax;
 
-    /** The completed commands that {@code byAge} may keep beyond as many as are pending. */
-    private final long slackBytes;
-
-    private ArrayDeque<PendingProposal<R>> byAge = new ArrayDeque<>();
-    private final ArrayList<PendingProposal<R>> newProposals = new ArrayList<>();
+    // Sequence numbers rise from the first overtaken proposal to the last unsent one.
+    private final ArrayList<PendingProposal<R>> overtaken = new ArrayList<>();
+    private ArrayDeque<PendingProposal<R>> sent = new ArrayDeque<>();
+    private ArrayDeque<PendingProposal<R>> unsent = new ArrayDeque<>();
 
     /**
      * Applied proposals whose results wait for the end of their batch. The state machine may block
@@ -49,28 +45,28 @@ public final class PendingProposals<R> {
      */
     private final ArrayList<PendingProposal<R>> undelivered = new ArrayList<>();
 
-    /** The number of new proposals that the driver will collect without being woken. */
-    private int wakeThreshold;
+    /** The phases of the proposals that have a listener, by sequence number. */
+    private final Map<Long, ProposalPhases> phases = new HashMap<>();
 
     private long lastSequence;
 
-    /** The highest applied sequence number. Written under the lock, like the next field. */
-    private volatile long appliedSequence;
+    /** The last sequence number at the driver's last {@link #collect}. */
+    private long collectedSequence;
 
-    private volatile long completedSingles;
+    /** The number of new proposals that the driver will collect without being woken. */
+    private int wakeThreshold;
 
-    /** No proposal with a lower sequence number is pending. */
-    private long lowestPendingSequence = 1;
-
-    /**
-     * A restored snapshot covers the sequence numbers up to this one, so their outcomes are
-     * unknown.
-     */
+    /** A restored snapshot covers the sequence numbers up to this one, but has no results. */
     private long restoredSequence;
 
-    /** Written under the lock and read without it, because the driver checks it in every turn. */
-    private volatile boolean overtaken;
+    /** No deadline is earlier, so that few ticks have to look at the proposals. */
+    private long earliestDeadline = Long.MAX_VALUE;
 
+    // Written under the lock, and read without it in each turn of the driver.
+    private volatile long appliedSequence;
+    private volatile long completedSingles;
+    private volatile long sentBytes;
+    private volatile boolean anyOvertaken;
     private volatile boolean hadPhaseListener;
 
     private int count;
@@ -82,20 +78,13 @@ public final class PendingProposals<R> {
     /** The number of this member's proposals that were applied since the start. */
     private long completedCount;
 
-    /** The bytes of all commands in {@code byAge}, including completed ones. */
-    private long byAgeBytes;
-
     private long failedCount;
     private boolean stopped;
 
     public PendingProposals(int countMax, long bytesMax, MemoryShare account) {
         this.account = account;
-        this.slotsMin =
-                account.isShared() ? Math.min(SHARED_SLOTS_MIN, 2 * countMax) : 2 * countMax;
-        this.slots = newSlots(slotsMin);
         this.limit = countMax;
         this.bytesMax = bytesMax;
-        this.slackBytes = account.isShared() ? 0 : 2 * bytesMax;
     }
 
     /**
@@ -111,13 +100,13 @@ public final class PendingProposals<R> {
             for (int i = 0; i < batch.size(); i++) {
                 PendingProposal<R> pending = batch.get(i);
                 pending.isSingle = batch.size() == 1;
-                if (!pending.isAnswered() && !tryAdd(pending)) {
+                if (pending.completion != null && !tryAdd(pending)) {
                     rejected = rejected == null ? new ArrayList<>() : rejected;
                     rejected.add(pending);
                 }
             }
             why = stopped ? Reason.STOPPED : Reason.BUSY;
-            wakesDriver = count > countBefore && newProposals.size() > wakeThreshold;
+            wakesDriver = count > countBefore && lastSequence - collectedSequence > wakeThreshold;
         }
         if (rejected != null) {
             fail(rejected, why);
@@ -131,145 +120,126 @@ public final class PendingProposals<R> {
             return false;
         }
         int size = pending.command.size();
-        if (count >= limit
+        if (count >= limit + pending.reserve
                 || (count > 0 && bytes + size > bytesMax)
                 || !account.hasRoomFor((long) size + OVERHEAD_BYTES)) {
             failedCount++;
             return false;
         }
-        if (2 * count >= slots.length) {
-            growSlots();
-        }
-        assignSequence(pending);
-        pending.completedBefore = completedCount;
         account.charge((long) size + OVERHEAD_BYTES);
-        offered = true;
-        if (pending.phases != null) {
-            hadPhaseListener = true;
-        }
         count++;
         bytes += size;
-        newProposals.add(pending);
-        byAge.add(pending);
-        byAgeBytes += size;
-        if (byAge.size() > slots.length || byAgeBytes > slackBytes + 2 * bytes) {
-            purgeCompleted();
-        }
+        earliestDeadline = Math.min(earliestDeadline, pending.deadline);
+        pending.completedBefore = completedCount;
+        enqueue(pending);
         return true;
     }
 
-    @SuppressWarnings({"unchecked", "rawtypes"})
-    private static <R> @Nullable PendingProposal<R>[] newSlots(int length) {
-        return new PendingProposal[length];
-    }
-
-    private void growSlots() {
-        @Nullable PendingProposal<R>[] old = slots;
-        slots = newSlots(2 * old.length);
-        for (PendingProposal<R> pending : old) {
-            if (pending != null) {
-                slots[slot(pending.sequence)] = pending;
-            }
+    private void enqueue(PendingProposal<R> pending) {
+        pending.sequence = ++lastSequence;
+        unsent.add(pending);
+        if (pending.phases != null) {
+            hadPhaseListener = true;
+            phases.put(pending.sequence, pending.phases);
         }
     }
 
-    /** One of many members frees what a burst has left behind. */
-    private void shrinkIfEmpty() {
-        if (offered && byAge.isEmpty() && account.isShared()) {
-            offered = false;
-            slots = newSlots(slotsMin);
-            byAge = new ArrayDeque<>();
-            newProposals.trimToSize();
-            undelivered.trimToSize();
-        }
-    }
-
-    private void assignSequence(PendingProposal<R> pending) {
-        do {
-            lastSequence++;
-        } while (slots[slot(lastSequence)] != null);
-        pending.sequence = lastSequence;
-        slots[slot(lastSequence)] = pending;
-    }
-
-    /**
-     * Keeps completed proposals from piling up in memory behind an old pending one. The scan runs
-     * only after they have grown to the size of the limits, so its amortized cost is constant.
-     */
-    private void purgeCompleted() {
-        byAge.removeIf(pending -> pending.done);
-        byAgeBytes = bytes;
-    }
-
-    /** Lets this many new proposals queue without waking the driver, until it next takes them. */
+    /** Lets this many new proposals queue without waking the driver, until it next collects. */
     public synchronized void setWakeThreshold(int proposals) {
         wakeThreshold = proposals;
     }
 
-    /** Moves the proposals added since the last call to {@code target}, in sequence order. */
-    public synchronized void drainNewTo(Collection<PendingProposal<R>> target) {
+    /**
+     * Lets {@link #takeBatch} see the proposals added so far. Returns the number of unsent ones.
+     */
+    public synchronized int collect() {
         wakeThreshold = 0;
-        for (int i = 0; i < newProposals.size(); i++) {
-            target.add(newProposals.get(i));
-        }
-        newProposals.clear();
+        collectedSequence = lastSequence;
+        return unsent.size();
     }
 
     /**
-     * Whether a pending proposal has a lower sequence number than an applied one. Such a proposal
-     * was not applied, and never will be under its current number.
+     * Adds as many unsent proposals to {@code batch} as fit into one message, but at least one, and
+     * counts them as sent. A fragmented one comes alone, and stays the first unsent proposal until
+     * it ends: a later one that overtook it would discard its fragments.
      */
+    public synchronized void takeBatch(
+            List<PendingProposal<R>> batch, long sequenceMax, Settings core) {
+        long last = Math.min(sequenceMax, collectedSequence);
+        long batchBytes = 0;
+        PendingProposal<R> next = unsent.peek();
+        while (next != null && next.sequence <= last && batch.size() < core.appendEntriesMax()) {
+            boolean fits = batchBytes + next.entryBytes <= core.appendBytesMax();
+            if (!batch.isEmpty() && (next.fragmented || !fits)) {
+                break;
+            }
+            batch.add(next);
+            if (next.fragmented) {
+                break;
+            }
+            batchBytes += next.entryBytes;
+            sent.add(unsent.remove());
+            next = unsent.peek();
+        }
+        sentBytes += batchBytes;
+    }
+
+    /** Counts the sent proposals from this sequence number on as unsent. */
+    public synchronized void resendFrom(long sequence) {
+        while (!sent.isEmpty() && sent.getLast().sequence >= sequence) {
+            resendNewest();
+        }
+    }
+
+    /** Counts the newest sent proposal as unsent, if there is one. */
+    public synchronized void resendNewest() {
+        if (!sent.isEmpty()) {
+            sentBytes -= sent.getLast().entryBytes;
+            unsent.addFirst(sent.removeLast());
+        }
+    }
+
+    /** The size of the entries that were sent and have not ended yet. */
+    public long sentBytes() {
+        return sentBytes;
+    }
+
+    /** The unsent proposals, in sequence order. */
+    public synchronized List<PendingProposal<R>> unsent() {
+        return List.copyOf(unsent);
+    }
+
+    /** The sequence number of the newest unsent proposal that was collected, or 0. */
+    public synchronized long lastUnsentSequence() {
+        return unsent.isEmpty() || unsent.getFirst().sequence > collectedSequence
+                ? 0
+                : collectedSequence;
+    }
+
     public boolean isAnyOvertaken() {
-        return overtaken;
+        return anyOvertaken;
     }
 
     /**
-     * @param pending the proposals to send, in sequence order
-     * @param unknown the proposals that have ended with an unknown outcome
+     * Queues the overtaken proposals under new sequence numbers. One that a restored snapshot may
+     * contain must not be applied again, so it fails with an unknown outcome. Driver thread.
      */
-    public record UnsentProposals<R>(
-            List<PendingProposal<R>> pending, List<PendingProposal<R>> unknown) {}
-
-    /**
-     * Returns all unsent proposals, plus the given number of the newest sent ones.
-     *
-     * <p>An overtaken proposal gets a new sequence number. It is still applied at most once,
-     * because deduplication drops every copy with the old number. The exception is a sent proposal
-     * that a restored snapshot may contain: it ends here with an unknown outcome and is never
-     * resent.
-     */
-    public synchronized UnsentProposals<R> takeUnsent(int resendCount) {
-        List<PendingProposal<R>> all = new ArrayList<>();
+    public void renumberOvertaken() {
         List<PendingProposal<R>> unknown = new ArrayList<>();
-        for (PendingProposal<R> pending : slots) {
-            if (pending != null) {
-                boolean inSnapshot = pending.sequence <= restoredSequence && pending.everSent;
-                (inSnapshot ? unknown : all).add(pending);
+        synchronized (this) {
+            for (PendingProposal<R> pending : overtaken) {
+                if (pending.sequence <= restoredSequence && pending.everSent) {
+                    release(pending);
+                    unknown.add(pending);
+                } else {
+                    phases.remove(pending.sequence);
+                    enqueue(pending);
+                }
             }
+            overtaken.clear();
+            anyOvertaken = false;
         }
-        unknown.forEach(this::markDone);
-        all.sort(Comparator.comparingLong(pending -> pending.sequence));
-        for (PendingProposal<R> pending : all) {
-            if (pending.sequence < appliedSequence) {
-                slots[slot(pending.sequence)] = null;
-                assignSequence(pending);
-                pending.sentToLeader = false;
-            }
-        }
-        all.sort(Comparator.comparingLong(pending -> pending.sequence));
-        markForResend(all, resendCount);
-        overtaken = false;
-        wakeThreshold = 0;
-        newProposals.clear();
-        all.removeIf(pending -> pending.sentToLeader);
-        return new UnsentProposals<>(all, unknown);
-    }
-
-    private void markForResend(List<PendingProposal<R>> all, int resendCount) {
-        all.reversed().stream()
-                .filter(pending -> pending.sentToLeader)
-                .limit(resendCount)
-                .forEach(pending -> pending.sentToLeader = false);
+        fail(unknown, Reason.TIMED_OUT);
     }
 
     /**
@@ -277,10 +247,11 @@ public final class PendingProposals<R> {
      * proposals up to {@code sequence} (0 for none).
      */
     public synchronized void onSnapshotRestored(long sequence) {
-        if (sequence > 0) {
-            restoredSequence = Math.max(restoredSequence, sequence);
-            appliedSequence = Math.max(appliedSequence, sequence);
-            overtaken = true;
+        restoredSequence = Math.max(restoredSequence, sequence);
+        PendingProposal<R> last = advanceTo(sequence);
+        if (last != null) {
+            overtaken.add(last);
+            anyOvertaken = true;
         }
     }
 
@@ -289,30 +260,36 @@ public final class PendingProposals<R> {
      * has already ended.
      */
     public synchronized @Nullable PendingProposal<R> onApplied(long sequence) {
-        PendingProposal<R> pending = find(sequence);
+        PendingProposal<R> pending = advanceTo(sequence);
         if (pending != null) {
-            markDone(pending);
+            release(pending);
             completedCount++;
             if (pending.isSingle) {
-                completedSingles = completedSingles() + 1;
+                completedSingles++;
             }
             undelivered.add(pending);
-            dropIfOldest(pending);
         }
-        appliedSequence = Math.max(appliedSequence, sequence);
-        while (lowestPendingSequence <= appliedSequence && find(lowestPendingSequence) == null) {
-            lowestPendingSequence++;
-        }
-        overtaken |= lowestPendingSequence < appliedSequence;
         return pending;
     }
 
-    /** Proposals complete in order, so that none of them has to stay in memory until a tick. */
-    @SuppressWarnings("ReferenceEquality")
-    private void dropIfOldest(PendingProposal<R> done) {
-        if (byAge.peek() == done) {
-            byAge.remove();
-            byAgeBytes -= done.command.size();
+    /** Dequeues the proposal with this number, if any. Those before it are overtaken. */
+    private @Nullable PendingProposal<R> advanceTo(long sequence) {
+        appliedSequence = Math.max(appliedSequence, sequence);
+        while (true) {
+            PendingProposal<R> first = sent.isEmpty() ? unsent.peek() : sent.peek();
+            if (first == null || first.sequence > sequence) {
+                return null;
+            }
+            if (sent.poll() != null) {
+                sentBytes = sentBytes() - first.entryBytes;
+            } else {
+                unsent.remove();
+            }
+            if (first.sequence == sequence) {
+                return first;
+            }
+            overtaken.add(first);
+            anyOvertaken = true;
         }
     }
 
@@ -339,8 +316,9 @@ public final class PendingProposals<R> {
         List<PendingProposal<R>> late;
         synchronized (this) {
             late =
-                    byAge.stream()
-                            .filter(pending -> !pending.done && pending.deadline <= now)
+                    Stream.of(overtaken, sent, unsent)
+                            .flatMap(Collection::stream)
+                            .filter(pending -> pending.deadline <= now)
                             .toList();
         }
         fail(late, why);
@@ -360,13 +338,7 @@ public final class PendingProposals<R> {
 
     /** Returns null if the proposal has ended or has no listener. */
     public synchronized @Nullable ProposalPhases phasesOf(long sequence) {
-        PendingProposal<R> pending = find(sequence);
-        return pending == null ? null : pending.phases;
-    }
-
-    private @Nullable PendingProposal<R> find(long sequence) {
-        PendingProposal<R> pending = slots[slot(sequence)];
-        return pending != null && pending.sequence == sequence ? pending : null;
+        return phases.get(sequence);
     }
 
     /** The highest sequence number of this boot that this member has applied, or 0. */
@@ -374,15 +346,13 @@ public final class PendingProposals<R> {
         return appliedSequence;
     }
 
-    /**
-     * Removes and returns the proposal with this sequence number, or null if it has already ended.
-     */
-    public synchronized @Nullable PendingProposal<R> remove(long sequence) {
-        PendingProposal<R> pending = find(sequence);
-        if (pending != null) {
-            markDone(pending);
+    /** Removes an unsent proposal. Returns false if it has already ended. */
+    public synchronized boolean remove(PendingProposal<R> pending) {
+        boolean found = unsent.remove(pending);
+        if (found) {
+            release(pending);
         }
-        return pending;
+        return found;
     }
 
     /**
@@ -390,50 +360,61 @@ public final class PendingProposals<R> {
      * host needs their memory.
      */
     public synchronized List<PendingProposal<R>> expire(long now) {
-        List<PendingProposal<R>> expired = new ArrayList<>();
-        undelivered.forEach(pending -> tryRenew(pending, now));
-        while (true) {
-            PendingProposal<R> oldest = byAge.peek();
-            if (oldest == null
-                    || (!oldest.done && oldest.deadline > now && !account.mustRelease())) {
-                failedCount += expired.size();
-                shrinkIfEmpty();
-                return expired;
-            }
-            byAge.remove();
-            if (!oldest.done && !account.mustRelease() && tryRenew(oldest, now)) {
-                byAge.add(oldest);
-                continue;
-            }
-            byAgeBytes -= oldest.command.size();
-            if (!oldest.done) {
-                markDone(oldest);
-                expired.add(oldest);
-            }
+        boolean shrinks = count == 0 && earliestDeadline != Long.MAX_VALUE && account.isShared();
+        if (now < earliestDeadline && !shrinks && !account.mustRelease()) {
+            return List.of();
         }
+        undelivered.forEach(pending -> renewIfDue(pending, now));
+        List<PendingProposal<R>> expired =
+                removeIf(pending -> account.mustRelease() || renewIfDue(pending, now) <= now);
+        failedCount += expired.size();
+        earliestDeadline =
+                Stream.of(overtaken, sent, unsent, undelivered)
+                        .flatMap(Collection::stream)
+                        .mapToLong(pending -> pending.deadline)
+                        .min()
+                        .orElse(Long.MAX_VALUE);
+        if (shrinks) { // One of many members frees what a burst has left behind.
+            sent = new ArrayDeque<>();
+            unsent = new ArrayDeque<>();
+            overtaken.trimToSize();
+            undelivered.trimToSize();
+        }
+        return expired;
     }
 
-    private boolean tryRenew(PendingProposal<R> pending, long now) {
-        boolean renews =
-                pending.renewalNanos > 0
-                        && pending.deadline <= now
-                        && pending.completedBefore != completedCount;
-        if (renews) {
+    /** Returns the proposal's deadline. See {@link PendingProposal#renewalNanos}. */
+    private long renewIfDue(PendingProposal<R> pending, long now) {
+        if (pending.renewalNanos > 0
+                && pending.deadline <= now
+                && pending.completedBefore != completedCount) {
             pending.deadline = now + pending.renewalNanos;
             pending.completedBefore = completedCount;
         }
-        return renews;
+        return pending.deadline;
+    }
+
+    /** Tests the proposals in sequence order, and releases each one before it tests the next. */
+    private List<PendingProposal<R>> removeIf(Predicate<PendingProposal<R>> condition) {
+        List<PendingProposal<R>> removed = new ArrayList<>();
+        for (Collection<PendingProposal<R>> queue : List.of(overtaken, sent, unsent)) {
+            queue.removeIf(pending -> {
+                boolean ends = condition.test(pending);
+                if (ends) {
+                    release(pending);
+                    removed.add(pending);
+                }
+                return ends;
+            });
+        }
+        sentBytes = sent.stream().mapToLong(pending -> pending.entryBytes).sum();
+        return removed;
     }
 
     /** Removes and returns all pending proposals, and rejects new ones from now on. */
     public synchronized List<PendingProposal<R>> stop() {
         stopped = true;
-        List<PendingProposal<R>> rest = byAge.stream().filter(pending -> !pending.done).toList();
-        rest.forEach(this::markDone);
-        byAge.clear();
-        byAgeBytes = 0;
-        newProposals.clear();
-        return rest;
+        return removeIf(_ -> true);
     }
 
     /** Recomputes the limit on pending proposals. */
@@ -460,26 +441,19 @@ public final class PendingProposals<R> {
         return bytes;
     }
 
-    /** The number of proposals in memory, including completed ones that are not purged yet. */
-    synchronized int retainedCount() {
-        return byAge.size();
-    }
-
     /** The number of proposals that were rejected as busy or expired since the start. */
     public synchronized long failedCount() {
         return failedCount;
     }
 
-    private void markDone(PendingProposal<R> pending) {
-        Check.that(!pending.done, "a proposal was completed twice");
-        pending.done = true;
-        slots[slot(pending.sequence)] = null;
+    /** Stops counting a proposal that has left its queue. */
+    private void release(PendingProposal<R> pending) {
+        int size = pending.command.size();
         count--;
-        account.release((long) pending.command.size() + OVERHEAD_BYTES);
-        bytes -= pending.command.size();
-    }
-
-    private int slot(long sequence) {
-        return (int) sequence & (slots.length - 1);
+        bytes -= size;
+        account.release((long) size + OVERHEAD_BYTES);
+        if (pending.phases != null) {
+            phases.remove(pending.sequence);
+        }
     }
 }

@@ -27,7 +27,7 @@ public final class PendingReads {
         APPLIED,
         /** The same, but the driver completes it if the read index is already applied. */
         DIRECT,
-        /** It is complete as soon as the read index is known. */
+        /** It is complete once the read index is known, so it permits no read of the state. */
         WITHOUT_APPLY
     }
 
@@ -41,6 +41,9 @@ public final class PendingReads {
 
         /** Set when the driver takes the batch. */
         public long deadline;
+
+        /** Whether the reads no longer count as pending. Guarded by the lock. */
+        private boolean released;
 
         private ReadBatch(ReadMode mode, Kind kind) {
             this.mode = mode;
@@ -145,42 +148,39 @@ public final class PendingReads {
         return batches;
     }
 
-    /** Completes every read of {@code batch}. */
+    /** Completes the reads of {@code batch} that have not failed meanwhile. */
     public void complete(ReadBatch batch, ReadOutcome outcome) {
         synchronized (this) {
-            count -= batch.reads.size();
+            count -= batch.released ? 0 : batch.reads.size();
+            batch.released = true;
         }
-        batch.reads.forEach(read -> read.complete(outcome));
+        for (CompletableFuture<ReadOutcome> read : batch.reads) {
+            if (!read.isDone()) { // Otherwise this thread might run a callback that blocks another.
+                read.complete(outcome);
+            }
+        }
         synchronized (this) {
             taken.remove(batch);
         }
+    }
+
+    /**
+     * Fails the taken reads whose deadline has passed, at whichever stage they are. That includes
+     * the rest of a batch that waits behind a blocking callback.
+     */
+    public void expire(long now, Reason why) {
+        List<ReadBatch> late;
+        synchronized (this) {
+            late = taken.stream().filter(batch -> batch.deadline <= now).toList();
+        }
+        late.forEach(batch -> complete(batch, new ReadOutcome.Refused(why)));
     }
 
     synchronized boolean hasUnanswered() {
         return count > 0 || !taken.isEmpty();
     }
 
-    /** Fails the reads that the driver has not taken yet. */
-    void failNew(Reason why) {
-        take(Long.MAX_VALUE).forEach(batch -> complete(batch, new ReadOutcome.Refused(why)));
-    }
-
-    /** Answers the callers whose deadline has passed. The owner of a batch still completes it. */
-    void abandon(long now, Reason why) {
-        List<ReadBatch> late;
-        synchronized (this) {
-            late = taken.stream().filter(batch -> batch.deadline <= now).toList();
-        }
-        late.stream()
-                .flatMap(batch -> batch.reads.stream())
-                .filter(read -> !read.isDone())
-                .forEach(read -> read.complete(new ReadOutcome.Refused(why)));
-    }
-
-    /**
-     * Rejects new reads from now on. The caller must complete those that {@link #take} still
-     * returns.
-     */
+    /** Rejects new reads from now on. The caller must fail the others. */
     public synchronized void stop() {
         stopped = true;
     }

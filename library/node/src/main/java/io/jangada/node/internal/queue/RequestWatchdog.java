@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Ends the waits of callers when the driver cannot: a listener or a callback blocks the Raft
@@ -22,7 +23,7 @@ public final class RequestWatchdog implements Agent {
 
     private final Clock clock;
     private final long requestTimeoutNanos;
-    private final long restingNanosMin;
+
     private final PendingProposals<?> proposals;
     private final PendingReads reads;
     private final List<RequestQueue<?>> queues;
@@ -30,16 +31,22 @@ public final class RequestWatchdog implements Agent {
     private final Runnable wake;
     private volatile boolean alerted;
     private volatile boolean asleep;
-    private volatile boolean driverTurned = true;
-    private volatile boolean closing;
-    private long driverSeenAtNanos;
-    private boolean hadRequests;
 
-    /** Whether the driver has no turn due soon, as in a quiet group. */
-    private volatile boolean driverResting;
+    private volatile boolean closing;
+
+    /** The time of the driver's latest turn, and its value at this agent's last turn. */
+    private final LongSupplier driverTurn;
+
+    private long seenTurn;
+
+    /** Since when the driver has had no turn, although the member has had requests. */
+    private long silentSinceNanos;
+
+    private boolean hadRequests;
 
     public RequestWatchdog(
             Clock clock,
+            LongSupplier driverTurn,
             long requestTimeoutNanos,
             PendingProposals<?> proposals,
             PendingReads reads,
@@ -48,26 +55,11 @@ public final class RequestWatchdog implements Agent {
         this.wake = wake;
         this.clock = clock;
         this.requestTimeoutNanos = requestTimeoutNanos;
-        this.restingNanosMin = requestTimeoutNanos / 2;
+
         this.proposals = proposals;
         this.reads = reads;
         this.queues = queues;
-        this.driverSeenAtNanos = clock.now();
-    }
-
-    /** Raft thread. */
-    public void onDriverTurn() {
-        if (!driverTurned) {
-            driverTurned = true;
-        }
-    }
-
-    /** Raft thread. */
-    public void onDriverSleeps(long nanos) {
-        boolean resting = nanos >= restingNanosMin;
-        if (resting != driverResting) {
-            driverResting = resting;
-        }
+        this.driverTurn = driverTurn;
     }
 
     /** Covers a request that only the driver holds, and returns it. Any thread. */
@@ -101,18 +93,14 @@ public final class RequestWatchdog implements Agent {
     @Override
     public boolean doWork() {
         long now = clock.now();
-        if (driverTurned) {
-            driverTurned = false;
-            // The driver has failed such reads, unless one's callback holds up the rest of its
-            // batch.
-            reads.abandon(driverSeenAtNanos - PERIOD_NANOS, Reason.TIMED_OUT);
-            driverSeenAtNanos = now;
-        } else if (closing) {
+        long turn = driverTurn.getAsLong();
+        if (turn == seenTurn && closing) {
             queues.forEach(RequestQueue::stop);
             abandon(Long.MAX_VALUE, Reason.STOPPED);
-        } else if (driverResting && !hadRequests) {
-            driverSeenAtNanos = now; // It has had no reason for a turn.
-        } else if (now - driverSeenAtNanos >= requestTimeoutNanos) {
+        } else if (turn != seenTurn || !hadRequests) {
+            seenTurn = turn;
+            silentSinceNanos = now;
+        } else if (now - silentSinceNanos >= requestTimeoutNanos) {
             queues.forEach(queue -> queue.expire(now));
             abandon(now, Reason.TIMED_OUT);
         }
@@ -141,8 +129,8 @@ public final class RequestWatchdog implements Agent {
 
     private void abandon(long now, Reason why) {
         proposals.abandon(now, why);
-        reads.failNew(why);
-        reads.abandon(now, why);
+        reads.take(now);
+        reads.expire(now, why);
         List.copyOf(tracked).forEach(fail -> fail.accept(why));
     }
 }

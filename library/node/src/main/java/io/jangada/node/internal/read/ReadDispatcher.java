@@ -13,7 +13,6 @@ import io.jangada.raft.ServerId;
 import io.jangada.raft.internal.Input;
 
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SortedMap;
@@ -44,19 +43,15 @@ public final class ReadDispatcher {
         this.reads = member.reads();
     }
 
-    /** Submits the new reads, and returns whether there were any. */
-    public boolean dispatch(long now) {
-        if (!reads.hasNew()) {
-            return false;
-        }
+    /** Submits the new reads. */
+    public void dispatch(long now) {
         submit(reads.take(now + member.config().requestTimeout()));
-        return true;
     }
 
     /** Resubmits the rejected reads at a tick or after a leader change. Returns whether it has. */
     public boolean review(long now, boolean ticked) {
         if (ticked) {
-            expire(now);
+            expire(now, Reason.TIMED_OUT);
         }
         boolean retries = (retryNow || ticked) && !rejected.isEmpty();
         retryNow = false;
@@ -94,16 +89,11 @@ public final class ReadDispatcher {
         return new ProtocolInput.LeaseRead(ticket, member.clock().now(), timeouts);
     }
 
-    private void expire(long now) {
-        for (Collection<PendingReads.ReadBatch> pending : List.of(inFlight.values(), rejected)) {
-            pending.removeIf(batch -> {
-                boolean expired = batch.deadline <= now;
-                if (expired) {
-                    reads.complete(batch, new ReadOutcome.Refused(Reason.TIMED_OUT));
-                }
-                return expired;
-            });
-        }
+    private void expire(long now, Reason why) {
+        inFlight.values().removeIf(batch -> batch.deadline <= now);
+        rejected.removeIf(batch -> batch.deadline <= now);
+        member.applier().removeExpiredReads(now);
+        reads.expire(now, why);
     }
 
     public void onReadReady(long ticket, long readIndex) {
@@ -133,23 +123,9 @@ public final class ReadDispatcher {
         retryNow = true;
     }
 
-    /** Fails the reads whose index was not applied by their deadline. */
-    public void expireUnapplied(long now) {
-        fail(member.applier().removeExpiredReads(now), Reason.TIMED_OUT);
-    }
-
     /** Fails all pending reads, at whichever stage they are. */
     public void failAll(Reason why) {
-        fail(reads.take(Long.MAX_VALUE), why);
-        List<PendingReads.ReadBatch> rest = new ArrayList<>(inFlight.values());
-        rest.addAll(rejected);
-        inFlight.clear();
-        rejected.clear();
-        fail(rest, why);
-        fail(member.applier().removeExpiredReads(Long.MAX_VALUE), why);
-    }
-
-    private void fail(List<PendingReads.ReadBatch> batches, Reason why) {
-        batches.forEach(batch -> reads.complete(batch, new ReadOutcome.Refused(why)));
+        reads.take(Long.MAX_VALUE);
+        expire(Long.MAX_VALUE, why);
     }
 }

@@ -45,20 +45,24 @@ final class EntryCopier {
         if (cached != null) {
             Entries entries =
                     LogRepairRules.entriesOf(request.first(), request.entryTerm(), cached);
-            runner.step(new ProtocolInput.CopiesRead(entries, cached, "memory"));
+            onRead(entries, cached, "memory");
             return;
         }
         wal.fetch(
                 request.first(),
                 request.last(),
                 BATCH_BYTES,
-                (read, payloads) -> inbox.report(new DriverInbox.OwnCopyRead(read, payloads)));
+                (read, payloads) -> inbox.execute(() -> onRead(read, payloads, "a second read")));
         peers.connected().forEach(peer -> peers.send(peer, request));
     }
 
-    void store(Entries entries, List<Payload> copies, String source) {
-        DriverInbox.Event durable = new DriverInbox.CopiesPersisted(entries, copies, source);
-        boolean accepted = wal.repair(entries, copies, () -> inbox.report(durable));
+    private void onRead(Entries read, List<Payload> payloads, String source) {
+        runner.step(new ProtocolInput.CopiesRead(read, payloads, source));
+    }
+
+    /** {@code onDurable} runs on the Raft thread. */
+    void store(Entries entries, List<Payload> copies, Runnable onDurable) {
+        boolean accepted = wal.repair(entries, copies, () -> inbox.execute(onDurable));
         Check.that(accepted, "the previous copies of damaged entries are not durable yet");
     }
 
@@ -72,9 +76,7 @@ final class EntryCopier {
                         request.last(),
                         BATCH_BYTES,
                         (read, payloads) ->
-                                inbox.report(
-                                        new DriverInbox.FetchedForPeer(
-                                                to, request, read, payloads)))) {
+                                inbox.execute(() -> onFetched(to, request, read, payloads)))) {
             reading.add(to);
         }
     }
@@ -89,7 +91,8 @@ final class EntryCopier {
     }
 
     /** Sends what was read with the requested term: the files may hold older entries. */
-    void onFetched(ServerId to, EntryRequest request, Entries read, List<Payload> payloads) {
+    private void onFetched(
+            ServerId to, EntryRequest request, Entries read, List<Payload> payloads) {
         reading.remove(to);
         int count = 0;
         while (count < read.count() && read.term(read.first() + count) == request.entryTerm()) {

@@ -19,6 +19,7 @@ import io.jangada.node.internal.snapshotfile.Manifest;
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.wire.PeerMessage;
 import io.jangada.node.internal.wire.RepairMessage;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.internal.check.Check;
@@ -75,22 +76,13 @@ public final class RepairCoordinator {
         this.lostSnapshot = wal.lostSnapshot();
     }
 
-    public void onEvent(DriverInbox.RepairEvent event) {
-        switch (event) {
-            case DriverInbox.EntriesDamaged(long first, long last, String where) ->
-                    runner.step(new ProtocolInput.DamageFound(first, last, where));
-            case DriverInbox.OwnCopyRead(var read, var payloads) ->
-                    runner.step(new ProtocolInput.CopiesRead(read, payloads, "a second read"));
-            case DriverInbox.CopiesPersisted(var entries, var payloads, String source) -> {
-                runner.step(new ProtocolInput.CopiesStored(entries, payloads, source));
-                reviewSuspects();
-            }
-            case DriverInbox.FetchedForPeer(var to, var request, var read, var payloads) ->
-                    copier.onFetched(to, request, read, payloads);
-            case DriverInbox.PatchRead(var to, var patch) ->
-                    peers.send(to, new RepairMessage.PatchResponse(patch));
-            case DriverInbox.PatchRequestChanged() -> {} // The end of this turn sends it.
-        }
+    public void sendPatch(ServerId to, Bytes patch) {
+        peers.send(to, new RepairMessage.PatchResponse(patch));
+    }
+
+    private void onStored(ProtocolOutput.StoreCopies done) {
+        runner.step(new ProtocolInput.CopiesStored(done.entries(), done.payloads(), done.source()));
+        reviewSuspects();
     }
 
     public void onMessage(ServerId from, PeerMessage.Repair message, long now) {
@@ -162,8 +154,8 @@ public final class RepairCoordinator {
     public void execute(ProtocolOutput.Repair output, long now) {
         switch (output) {
             case ProtocolOutput.FindCopies(var request) -> copier.find(request);
-            case ProtocolOutput.StoreCopies(var entries, var copies, String source) ->
-                    copier.store(entries, copies, source);
+            case ProtocolOutput.StoreCopies copies ->
+                    copier.store(copies.entries(), copies.payloads(), () -> onStored(copies));
             case ProtocolOutput.SendCopies(var to, var request) -> copier.send(to, request);
             case ProtocolOutput.Trust(long upTo) -> {
                 long trusted = wal.suspects().trustUpTo(upTo);

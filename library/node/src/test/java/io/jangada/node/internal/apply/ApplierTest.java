@@ -7,6 +7,7 @@ import io.jangada.node.Image;
 import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
+import io.jangada.node.Reason;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.budget.MemoryShare;
@@ -403,10 +404,9 @@ class ApplierTest {
         chunks.end();
         here.restore(chunks);
         here.doWork();
-        PendingProposals.UnsentProposals<Long> unsent = proposals.takeUnsent(Integer.MAX_VALUE);
+        proposals.renumberOvertaken();
 
-        assertThat(unsent.unknown()).containsExactly(inside);
-        assertThat(unsent.pending()).containsExactly(behind);
-        assertThat(outcomes).as("the forwarder completes it").isEmpty();
+        assertThat(proposals.unsent()).containsExactly(behind);
+        assertThat(outcomes).containsExactly(new Outcome.Refused<>(Reason.TIMED_OUT));
     }
 }

@@ -134,7 +134,7 @@ class ProgressMonitorTest {
                         .findAny()
                         .orElseThrow();
         assertStalled(follower, Readiness.Stage.REPLICATION);
-        assertThat(follower.member.driver.monitor().isOutpaced()).isFalse();
+        assertThat(follower.member.driver.parts.monitor.isOutpaced()).isFalse();
 
         leader.disk.writeNanos = 0;
         world.until(() -> follower.member.readiness().isReady());
@@ -148,14 +148,15 @@ class ProgressMonitorTest {
         var _ = leader.add(1);
         for (int i = 0; i < 100; i++) {
             world.run(ELECTION / 5);
-            assertThat(world.all()).noneMatch(each -> each.member.driver.monitor().isOutpaced());
+            assertThat(world.all())
+                    .noneMatch(each -> each.member.driver.parts.monitor.isOutpaced());
         }
         var write = follower.add(1);
         assertThat(write).as("a write waits").isNotDone();
 
         leader.applying = true;
         world.run(2 * ELECTION);
-        assertThat(follower.member.driver.monitor().isOutpaced()).isTrue();
+        assertThat(follower.member.driver.parts.monitor.isOutpaced()).isTrue();
         assertThat(follower.add(1)).isCompletedWithValue(new Outcome.Refused<>(Reason.BEHIND));
     }
 
@@ -168,7 +169,7 @@ class ProgressMonitorTest {
         world.run(ELECTION + ELECTION / 2);
 
         assertThat(sick.member.readiness().cause()).isEqualTo(Readiness.Cause.BEHIND);
-        assertThat(sick.member.driver.monitor().isOutpaced()).isTrue();
+        assertThat(sick.member.driver.parts.monitor.isOutpaced()).isTrue();
     }
 
     @Test

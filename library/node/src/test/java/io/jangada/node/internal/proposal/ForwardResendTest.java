@@ -37,5 +37,8 @@ final class ForwardResendTest {
         world.run(USUAL.electionTimeoutMin());
 
         assertThat(world.forwards).isEqualTo(window + 1);
+        world.run(USUAL.electionTimeoutMin());
+        assertThat(world.forwards).as("once for each election timeout").isEqualTo(window + 2);
+        assertThat(window).isLessThan(40);
     }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.budget.MemoryShare;
+import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.raft.Bytes;
+import io.jangada.raft.Settings;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -76,6 +78,15 @@ class PendingProposalsTest {
     }
 
     @Test
+    void proposalWithAReserveExceedsTheCountLimitByThatMuch() {
+        for (int i = 0; i < 6; i++) {
+            PendingProposal<String> next = pending(1, 10);
+            next.reserve = 1;
+            assertThat(offer(proposals, next)).isEqualTo(i < 5 ? null : Reason.BUSY);
+        }
+    }
+
+    @Test
     void rejectsAsBusyAtAdaptiveLimit() {
         PendingProposals<String> many =
                 new PendingProposals<>(1 << 12, 1 << 20, MemoryShare.UNLIMITED);
@@ -135,8 +146,8 @@ class PendingProposalsTest {
     void removalFreesCapacityAndHappensOnce() {
         PendingProposal<String> one = offer(100, 10);
 
-        assertThat(proposals.remove(one.sequence)).isSameAs(one);
-        assertThat(proposals.remove(one.sequence)).isNull();
+        assertThat(proposals.remove(one)).isTrue();
+        assertThat(proposals.remove(one)).isFalse();
         assertThat(proposals.pending()).isZero();
         assertThat(offer(proposals, pending(100, 10))).isNull();
     }
@@ -148,35 +159,60 @@ class PendingProposalsTest {
 
         assertThat(proposals.expire(10)).containsExactly(old);
         assertThat(proposals.expire(10)).isEmpty();
-        assertThat(proposals.remove(old.sequence)).isNull();
-        assertThat(proposals.remove(young.sequence)).isSameAs(young);
+        assertThat(proposals.onApplied(old.sequence)).isNull();
+        assertThat(proposals.expire(11)).containsExactly(young);
     }
 
     @Test
-    void stuckProposalDoesNotBlockSlots() {
-        PendingProposal<String> hanging = offer(1, Long.MAX_VALUE);
-        List<Long> sequences = new ArrayList<>();
-        for (int i = 0; i < 100; i++) {
-            PendingProposal<String> next = offer(1, Long.MAX_VALUE);
-            sequences.add(next.sequence);
-            assertThat(proposals.remove(next.sequence)).isSameAs(next);
-        }
-        assertThat(sequences).isSorted().doesNotHaveDuplicates();
-        assertThat(proposals.remove(hanging.sequence)).isSameAs(hanging);
+    void sendsOnlyWhatTheDriverHasCollected() {
+        PendingProposal<String> collected = offer(1, 10);
+        assertThat(proposals.collect()).isOne();
+        offer(1, 10);
+        List<PendingProposal<String>> taken = new ArrayList<>();
+        proposals.takeBatch(taken, Long.MAX_VALUE, Settings.of(100, 1000));
+        assertThat(taken).containsExactly(collected);
     }
 
     @Test
-    void purgesCompletedProposalsBehindStuckOne() {
-        PendingProposal<String> hanging = offer(1, Long.MAX_VALUE);
-        for (int i = 0; i < 100; i++) {
-            proposals.remove(offer(1, Long.MAX_VALUE).sequence);
-            assertThat(proposals.retainedCount()).isLessThanOrEqualTo(8);
-        }
-        for (int i = 0; i < 100; i++) {
-            proposals.remove(offer(99, Long.MAX_VALUE).sequence);
-            assertThat(proposals.retainedCount()).isLessThanOrEqualTo(8);
-        }
-        assertThat(proposals.remove(hanging.sequence)).isSameAs(hanging);
+    void countsSentBytesUntilAProposalIsAppliedExpiresOrIsResent() {
+        PendingProposal<String> applied = offer(10, 20);
+        offer(20, 10);
+        PendingProposal<String> resent = offer(30, 20);
+        takeNew();
+        assertThat(proposals.sentBytes()).isEqualTo(60 + 3 * ProposalId.BYTES);
+        proposals.onApplied(applied.sequence);
+        assertThat(proposals.sentBytes()).isEqualTo(50 + 2 * ProposalId.BYTES);
+        proposals.expire(10);
+        assertThat(proposals.sentBytes()).isEqualTo(30 + ProposalId.BYTES);
+        proposals.resendFrom(0);
+        assertThat(proposals.sentBytes()).isZero();
+        assertThat(takeNew()).containsExactly(resent);
+    }
+
+    @Test
+    void overtakenProposalGetsANewNumberAndKeepsItsDeadline() {
+        PendingProposal<String> lost = offer(1, 10);
+        PendingProposal<String> applied = offer(1, 20);
+        takeNew();
+        PendingProposal<String> later = offer(1, 20);
+        proposals.onApplied(applied.sequence);
+        assertThat(proposals.isAnyOvertaken()).isTrue();
+
+        proposals.renumberOvertaken();
+        assertThat(takeNew()).containsExactly(later, lost);
+        assertThat(lost.sequence).isGreaterThan(later.sequence);
+        assertThat(proposals.expire(10)).containsExactly(lost);
+    }
+
+    @Test
+    void sentProposalThatASnapshotMayContainIsNeverResent() {
+        PendingProposal<String> covered = offer(1, 10);
+        takeNew().forEach(pending -> pending.everSent = true);
+        proposals.onSnapshotRestored(covered.sequence);
+        proposals.renumberOvertaken();
+
+        assertThat(outcomes).containsExactly(new Outcome.Refused<>(Reason.TIMED_OUT));
+        assertThat(proposals.pending()).isZero();
     }
 
     @Test
@@ -195,7 +231,8 @@ class PendingProposalsTest {
 
     private List<PendingProposal<String>> takeNew() {
         List<PendingProposal<String>> taken = new ArrayList<>();
-        proposals.drainNewTo(taken);
+        proposals.collect();
+        proposals.takeBatch(taken, Long.MAX_VALUE, Settings.of(100, 1000));
         return taken;
     }
 

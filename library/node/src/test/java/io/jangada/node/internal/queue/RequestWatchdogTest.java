@@ -22,6 +22,7 @@ final class RequestWatchdogTest {
     private final RequestWatchdog watchdog =
             new RequestWatchdog(
                     () -> now,
+                    () -> 0,
                     3 * PERIOD_NANOS,
                     new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED),
                     reads,
@@ -59,8 +60,7 @@ final class RequestWatchdogTest {
 
     @Test
     void givesAQuietDriverAWholeTimeoutFromTheRequest() {
-        watchdog.onDriverTurn();
-        watchdog.onDriverSleeps(FOREVER);
+
         watchdog.doWork();
         now += 100 * PERIOD_NANOS;
         var read = reads.offerWithoutApply();

@@ -189,7 +189,7 @@ final class GrayFailureCheck {
     private void checkClientsStay(SimHost<?> host, Member<?> member) {
         boolean sendsAway =
                 member.readiness().cause() != Readiness.Cause.NO_LEADER
-                        && member.driver.monitor().isOutpaced();
+                        && member.driver.parts.monitor.isOutpaced();
         boolean inVain =
                 sendsAway && world.peers(host).stream().noneMatch(peer -> isBetter(peer, host));
         require(
