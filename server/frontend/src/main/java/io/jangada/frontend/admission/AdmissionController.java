@@ -43,7 +43,7 @@ public final class AdmissionController {
     static final int SMALL_CALLS = 1024;
 
     /** The most calls beyond the limits; see {@link CallSlot#shareOf}. */
-    public static final int RESERVE_CALLS = 64;
+    static final int RESERVE_CALLS = 64;
 
     /** Loops with CPU to spare stay below this lag. */
     private static final long LINGER_LAG_NANOS_MIN = 2_000_000;

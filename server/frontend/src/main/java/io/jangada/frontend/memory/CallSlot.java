@@ -36,7 +36,7 @@ public class CallSlot {
     }
 
     final ClientMemory client;
-    final ScheduledExecutorService loop;
+    public final ScheduledExecutorService loop;
 
     /** The heap of the call with its headers. */
     int callBytes = (int) CallMemory.CALL_BYTES;
@@ -162,11 +162,6 @@ public class CallSlot {
     public final void setTimeout(long timeoutNanos) {
         hasTimeout = true;
         waitEndNanos = System.nanoTime() + timeoutNanos / 4 * 3;
-    }
-
-    /** Returns false once the call has ended, or its timeout ends its waits. Thread-safe. */
-    public final boolean mayWait() {
-        return !released && waitNanosLeft() > 0;
     }
 
     /** Returns for how long the call may still wait. */

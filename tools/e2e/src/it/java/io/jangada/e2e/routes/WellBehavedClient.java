@@ -18,7 +18,7 @@ import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.frontend.admission.ProposalQueue;
+import io.jangada.frontend.admission.BusyRetry;
 import io.jangada.testing.Await;
 
 import org.jspecify.annotations.Nullable;
@@ -119,7 +119,7 @@ final class WellBehavedClient implements AutoCloseable {
                         assertThat(refused).hasMessageContaining("too many requests");
                         assertThat(System.nanoTime() - attemptNanos)
                                 .as("nanoseconds until a put was refused")
-                                .isGreaterThanOrEqualTo(ProposalQueue.WAIT_NANOS_MAX);
+                                .isGreaterThanOrEqualTo(BusyRetry.WAIT_NANOS_MAX);
                         refusals.incrementAndGet();
                         return false;
                     }

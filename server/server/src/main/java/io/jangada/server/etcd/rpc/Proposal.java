@@ -2,7 +2,7 @@ package io.jangada.server.etcd.rpc;
 
 import io.jangada.database.Commands;
 import io.jangada.database.DatabaseResultCodec;
-import io.jangada.frontend.admission.ProposalQueue;
+import io.jangada.frontend.admission.BusyRetry;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.StateMemory;
@@ -41,15 +41,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * One write of a call, from its checks to its outcome. It reaches the node, and comes back to the
  * call's event loop, in a batch with the other writes of that loop. A subclass responds. Used by
  * one thread at a time.
  */
-public abstract class Proposal extends ProposalQueue.Write
-        implements ProposalCompletion<Result>, Runnable {
+public abstract class Proposal implements ProposalCompletion<Result>, Runnable {
 
     protected final RequestExecutor executor;
     protected final CallContext call;
@@ -76,6 +74,7 @@ public abstract class Proposal extends ProposalQueue.Write
     private @Nullable Growth sessionRecord;
     private @Nullable Runnable unpin;
 
+    private @Nullable BusyRetry retry;
     private @Nullable SessionOutcome<Result> outcome;
 
     protected Proposal(RequestExecutor executor, CallContext call) {
@@ -318,8 +317,12 @@ public abstract class Proposal extends ProposalQueue.Write
         batcher.write(this);
     }
 
-    /** Makes one attempt for each of {@code proposals}, which belong to one member. */
-    static void attempt(List<Proposal> proposals) {
+    /**
+     * Makes one attempt for each of {@code proposals}, which belong to one member.
+     *
+     * @param reserve see {@link PendingProposal#reserve}
+     */
+    static void attempt(List<Proposal> proposals, int reserve) {
         List<PendingProposal<Result>> batch = new ArrayList<>(proposals.size());
         for (Proposal each : proposals) {
             batch.add(
@@ -330,6 +333,7 @@ public abstract class Proposal extends ProposalQueue.Write
                             each.call.timer(),
                             each));
             batch.getLast().entry = each.entryArray;
+            batch.getLast().reserve = reserve;
             each.entryArray = null;
         }
         if (!batch.isEmpty()) {
@@ -337,19 +341,15 @@ public abstract class Proposal extends ProposalQueue.Write
         }
     }
 
-    @Override
-    protected final void refuse() {
-        end(Reason.BUSY);
-    }
-
-    @Override
-    protected final CallMemory memory() {
-        return call.memory();
-    }
-
-    @Override
-    protected final ScheduledExecutorService eventLoop() {
-        return call.eventLoop();
+    private boolean tryAgain() {
+        if (retry == null) {
+            retry =
+                    new BusyRetry(
+                            call.memory().slot(),
+                            reserve -> attempt(List.of(this), reserve),
+                            () -> end(Reason.BUSY));
+        }
+        return retry.tryAgain();
     }
 
     @Override
@@ -359,7 +359,7 @@ public abstract class Proposal extends ProposalQueue.Write
             boolean busy =
                     answer instanceof SessionOutcome.Failed<Result>(Reason why)
                             && why == Reason.BUSY;
-            if (!busy || !executor.proposals.tryWaitAgain(this)) {
+            if (!busy || !tryAgain()) {
                 finish(answer);
             }
         } catch (RuntimeException | VirtualMachineError fault) {

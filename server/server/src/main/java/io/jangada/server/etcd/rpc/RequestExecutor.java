@@ -8,7 +8,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.ResponseHeader;
-import io.jangada.frontend.admission.ProposalQueue;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.memory.MemoryAccount;
@@ -48,7 +47,6 @@ public final class RequestExecutor {
     private static final int PENDING_READS_MAX = 1 << 16;
 
     private final Replica replica;
-    final ProposalQueue<Proposal> proposals;
     final StandbyErrors standby;
     private final Map<Executor, LoopBatcher<Proposal>> batchers = new ConcurrentHashMap<>();
     private final Semaphore readPermits = new Semaphore(PENDING_READS_MAX);
@@ -75,9 +73,6 @@ public final class RequestExecutor {
         this.state = state;
         this.replica = replica;
         this.standby = new StandbyErrors(replica.standby());
-        this.proposals =
-                new ProposalQueue<>(
-                        Proposal::attempt, replica.tracker()::isOverloaded, System::nanoTime);
         this.txnOpsMax = txnOpsMax;
         this.authorizer = authorizer;
         this.budget = budget;
@@ -91,7 +86,10 @@ public final class RequestExecutor {
                         call.eventLoop(),
                         loop ->
                                 new LoopBatcher<>(
-                                        loop, proposals::submit, replica::readDirect, readPermits));
+                                        loop,
+                                        writes -> Proposal.attempt(writes, 0),
+                                        replica::readDirect,
+                                        readPermits));
     }
 
     public Replica replica() {
