@@ -5,12 +5,10 @@ import io.jangada.kv.engine.EngineException;
 import java.io.File;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -196,14 +194,8 @@ final class DiskSpace {
             return;
         }
         try (FileChannel reserve =
-                FileChannel.open(
-                        file,
-                        Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
-                        EngineFiles.ownerOnlyFile(root))) {
-            ByteBuffer zeros = ByteBuffer.allocate(256 << 10);
-            while (reserve.size() < RESERVE_BYTES) {
-                reserve.write(zeros.clear());
-            }
+                EngineFiles.openOwnerOnly(root, RESERVE_FILE, StandardOpenOption.APPEND)) {
+            EngineFiles.fillWithNoise(reserve, RESERVE_BYTES);
         } catch (IOException error) {
             LOG.log(
                     Level.WARNING,

@@ -4,8 +4,10 @@ import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -13,6 +15,8 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -106,9 +110,19 @@ final class EngineFiles {
         return permissions(root, "rwx------");
     }
 
-    /** Returns the attributes for a new file under {@code root} that only its owner may use. */
-    static FileAttribute<?>[] ownerOnlyFile(Path root) throws IOException {
-        return permissions(root, "rw-------");
+    /** Opens a file in {@code root} for writing. If it is new, only its owner may use it. */
+    static FileChannel openOwnerOnly(Path root, String name, OpenOption mode) throws IOException {
+        Set<OpenOption> options = Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, mode);
+        return FileChannel.open(root.resolve(name), options, permissions(root, "rw-------"));
+    }
+
+    /** Appends up to {@code size}. Zeros would take no space on a file system that compresses. */
+    static void fillWithNoise(FileChannel file, long size) throws IOException {
+        ByteBuffer buffer = ByteBuffer.allocate(64 << 10);
+        for (long missing = size - file.size(); missing > 0; ) {
+            ThreadLocalRandom.current().nextBytes(buffer.array());
+            missing -= file.write(buffer.clear().limit((int) Math.min(buffer.capacity(), missing)));
+        }
     }
 
     private static FileAttribute<?>[] permissions(Path root, String mode) throws IOException {
@@ -176,7 +190,7 @@ final class EngineFiles {
 
     private void deactivate(Path engine) throws IOException {
         if (Files.notExists(marker(engine))) {
-            Files.createFile(marker(engine), ownerOnlyFile(root));
+            Files.createFile(marker(engine), permissions(root, "rw-------"));
         }
         fsync(root);
     }

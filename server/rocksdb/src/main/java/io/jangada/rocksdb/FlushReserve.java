@@ -1,13 +1,10 @@
 package io.jangada.rocksdb;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Set;
-import java.util.SplittableRandom;
 
 /**
  * Files that hold disk space for a flush, so that another program cannot take it. They are many and
@@ -19,8 +16,6 @@ final class FlushReserve {
 
     static final String PREFIX = "reserve-";
     static final int FILE_BYTES = 4 << 20;
-
-    private static final int BUFFER_BYTES = 64 << 10;
 
     private final Path root;
 
@@ -43,21 +38,11 @@ final class FlushReserve {
 
     /** Adds one file, and returns whether that succeeded. */
     synchronized boolean grow() {
-        // Zeros would take no space on a file system that compresses.
-        SplittableRandom random = new SplittableRandom(bytes());
-        Path file = file(files);
+        String name = PREFIX + bytes() / FILE_BYTES;
+        Path file = root.resolve(name);
         try (FileChannel channel =
-                FileChannel.open(
-                        file,
-                        Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-                        EngineFiles.ownerOnlyFile(root))) {
-            ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
-            for (int written = 0; written < FILE_BYTES; ) {
-                random.nextBytes(buffer.array());
-                written +=
-                        channel.write(
-                                buffer.clear().limit(Math.min(BUFFER_BYTES, FILE_BYTES - written)));
-            }
+                EngineFiles.openOwnerOnly(root, name, StandardOpenOption.APPEND)) {
+            EngineFiles.fillWithNoise(channel, FILE_BYTES);
         } catch (IOException error) {
             LOG.log(System.Logger.Level.DEBUG, "cannot write " + file, error);
             delete(file);

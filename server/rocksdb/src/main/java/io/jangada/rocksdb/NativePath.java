@@ -77,11 +77,7 @@ final class NativePath implements AutoCloseable {
         Path folder = Files.createTempDirectory("jangada-store");
         Path link = Files.createSymbolicLink(folder.resolve("link"), parent(file));
         return new NativePath(
-                link.resolve(file.getFileName()),
-                () -> {
-                    Files.delete(link);
-                    Files.delete(folder);
-                });
+                link.resolve(file.getFileName()), () -> EngineFiles.deleteTree(folder));
     }
 
     /**
@@ -90,7 +86,7 @@ final class NativePath implements AutoCloseable {
     static NativePath withReplacedFile(Path directory, String name, String text)
             throws IOException {
         Path folder = Files.createTempDirectory("jangada-store");
-        NativePath view = new NativePath(folder, () -> deleteFlat(folder));
+        NativePath view = new NativePath(folder, () -> EngineFiles.deleteTree(folder));
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory.toAbsolutePath())) {
             Files.writeString(folder.resolve(name), text);
             for (Path file : files) {
@@ -103,15 +99,6 @@ final class NativePath implements AutoCloseable {
             view.close();
             throw failed;
         }
-    }
-
-    private static void deleteFlat(Path folder) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
-            for (Path file : files) {
-                Files.delete(file);
-            }
-        }
-        Files.delete(folder);
     }
 
     private static Path parent(Path file) {

@@ -1,5 +1,7 @@
 package io.jangada.rocksdb;
 
+import static io.jangada.rocksdb.RocksDbErrors.translating;
+
 import io.jangada.kv.engine.Checkpoint;
 import io.jangada.kv.engine.CheckpointImport;
 import io.jangada.kv.engine.EngineDirectory;
@@ -96,11 +98,7 @@ public final class RocksDbDirectory implements EngineDirectory {
      * @throws EngineException if the directory cannot be read
      */
     public static boolean hasActiveEngine(Path path) {
-        try {
-            return new EngineFiles(path).findActive() != null;
-        } catch (IOException error) {
-            throw RocksDbErrors.translate(path, error);
-        }
+        return translating(path, () -> new EngineFiles(path).findActive() != null);
     }
 
     /**
@@ -124,12 +122,9 @@ public final class RocksDbDirectory implements EngineDirectory {
      * @throws EngineException if the directory cannot be read
      */
     public static boolean hasDerivableDamage(Path path) {
-        try {
-            Path engine = new EngineFiles(path).findActive();
-            return engine != null && DerivedFiles.correctedCurrent(engine).isPresent();
-        } catch (IOException error) {
-            throw RocksDbErrors.translate(path, error);
-        }
+        Path engine = translating(path, new EngineFiles(path)::findActive);
+        return engine != null
+                && translating(path, () -> DerivedFiles.correctedCurrent(engine)).isPresent();
     }
 
     /**
@@ -358,11 +353,7 @@ public final class RocksDbDirectory implements EngineDirectory {
 
     private Path createEngineDirectory() {
         requireOpen();
-        try {
-            return files.createEngine();
-        } catch (IOException error) {
-            throw RocksDbErrors.translate(root, error);
-        }
+        return translating(root, files::createEngine);
     }
 
     @Override
@@ -400,16 +391,10 @@ public final class RocksDbDirectory implements EngineDirectory {
     }
 
     private synchronized void deleteSetAside() {
-        try {
-            if (files.deleteSetAside()) {
-                LOG.log(
-                        Level.WARNING,
-                        "deleted the corrupt store in "
-                                + root
-                                + " to make room for its replacement");
-            }
-        } catch (IOException error) {
-            throw RocksDbErrors.translate(root, error);
+        if (translating(root, files::deleteSetAside)) {
+            LOG.log(
+                    Level.WARNING,
+                    "deleted the corrupt store in " + root + " to make room for its replacement");
         }
     }
 
@@ -422,19 +407,20 @@ public final class RocksDbDirectory implements EngineDirectory {
     /** Has {@code creator} link an engine's files into a new directory, and returns those. */
     Checkpoint checkpoint(Consumer<Path> creator, Consumer<EngineException> onFailure) {
         requireWritable();
-        try {
-            Path target;
-            synchronized (this) {
-                target = files.nextCheckpoint();
-            }
-            creator.accept(target);
-            synchronized (this) {
-                var created = new RocksDbCheckpoint(target, options(), onFailure, this::onClosed);
-                checkpoints.add(created);
-                return created;
-            }
-        } catch (IOException error) {
-            throw RocksDbErrors.translate(root, error);
+        Path target;
+        synchronized (this) {
+            target = translating(root, files::nextCheckpoint);
+        }
+        creator.accept(target);
+        synchronized (this) {
+            var created =
+                    translating(
+                            root,
+                            () ->
+                                    new RocksDbCheckpoint(
+                                            target, options(), onFailure, this::onClosed));
+            checkpoints.add(created);
+            return created;
         }
     }
 
@@ -481,13 +467,9 @@ public final class RocksDbDirectory implements EngineDirectory {
         requireWritable();
         activeEngines().forEach(RocksDbEngine::close);
         synchronized (this) {
-            try {
-                Path target = files.setAside();
-                active = null;
-                return target.toString();
-            } catch (IOException error) {
-                throw RocksDbErrors.translate(root, error);
-            }
+            Path target = translating(root, files::setAside);
+            active = null;
+            return target.toString();
         }
     }
 

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
 /** One RocksDB as a {@link StorageEngine}, with a column family for each table and no log. */
-final class RocksDbEngine implements StorageEngine {
+final class RocksDbEngine extends RocksDbReader implements StorageEngine {
 
     private static final System.Logger LOG = System.getLogger(RocksDbEngine.class.getName());
 
@@ -42,7 +42,6 @@ final class RocksDbEngine implements StorageEngine {
     /** Each attempt of a compaction that does not fit fills the disk for a moment. */
     private static final long COMPACTION_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private final NativeDatabase database;
     private final RocksDbDirectory owner;
     private final DiskSpace space;
     private final DamageRecord damage;
@@ -50,8 +49,6 @@ final class RocksDbEngine implements StorageEngine {
     private final LongKeyLayout keyLayout;
     private final SmallFileMerger merger;
     private final BatchEncoder batches;
-    private final ReadLimiter readLimiter;
-    private final RocksDbReader reader;
     private final RocksDbReader cachedReader;
     private final AtomicReference<@Nullable EngineException> failure = new AtomicReference<>();
     private final ScheduledExecutorService flusher =
@@ -75,18 +72,21 @@ final class RocksDbEngine implements StorageEngine {
 
     RocksDbEngine(
             NativeDatabase database, RocksDbDirectory owner, DiskSpace space, DamageRecord damage) {
+        super(database, new ReadLimiter(owner.memoryBytes()), /* mayWait= */ true);
         this.space = space;
         this.damage = damage;
-        this.readLimiter = new ReadLimiter(owner.memoryBytes());
-        this.keyLayout = new LongKeyLayout(database, readLimiter, owner.memoryBytes());
+        this.keyLayout = new LongKeyLayout(database, limiter, owner.memoryBytes());
         this.longKeys = new LongKeyLimit(database, keyLayout, owner.memoryBytes());
         this.merger = new SmallFileMerger(database, space);
         this.batches = new BatchEncoder(database);
-        this.database = database;
         this.owner = owner;
-        this.reader = new RocksDbReader(database, readLimiter, /* mayWait= */ true, this::record);
         this.cachedReader =
-                new RocksDbReader(database, readLimiter, /* mayWait= */ false, this::record);
+                new RocksDbReader(database, limiter, /* mayWait= */ false) {
+                    @Override
+                    EngineException record(RocksDBException error) {
+                        return RocksDbEngine.this.record(error);
+                    }
+                };
     }
 
     /** Starts to look for errors of RocksDB's own threads, which only a write reports. */
@@ -104,14 +104,9 @@ final class RocksDbEngine implements StorageEngine {
         space.claimDeletedBlocks();
         space.measure();
         pollError();
-        growReserve();
         if (isDiskFull()) {
             poller.onActivity(); // Writes are refused until a poll finds room.
-        }
-    }
-
-    private void growReserve() {
-        if (!owner.isReadOnly() && !isDiskFull() && database.tryAcquire()) {
+        } else if (!owner.isReadOnly() && database.tryAcquire()) {
             try {
                 space.reserveFor(bufferedBytes());
             } finally {
@@ -187,31 +182,6 @@ final class RocksDbEngine implements StorageEngine {
 
     Path directory() {
         return database.directory;
-    }
-
-    @Override
-    public byte @Nullable [] get(Table table, byte[] key) {
-        return reader.get(table, key);
-    }
-
-    @Override
-    public List<byte @Nullable []> getAll(Table table, List<byte[]> keys) {
-        return reader.getAll(table, keys);
-    }
-
-    @Override
-    public List<byte @Nullable []> getAdjacent(Table table, List<byte[]> keys) {
-        return reader.getAdjacent(table, keys);
-    }
-
-    @Override
-    public void scan(Table table, byte[] from, byte @Nullable [] to, Visitor visitor) {
-        reader.scan(table, from, to, visitor);
-    }
-
-    @Override
-    public List<byte @Nullable []> firstOfEach(Table table, List<byte[]> from, List<byte[]> to) {
-        return reader.firstOfEach(table, from, to);
     }
 
     @Override
@@ -304,9 +274,9 @@ final class RocksDbEngine implements StorageEngine {
         }
         // The files are compressed, so the records may still be too large.
         Visitor counter = (key, value) -> room.addAndGet(-key.length - value.length) > 0;
-        reader.scan(Table.KEYS, new byte[0], null, counter);
-        reader.scan(Table.VALUES, new byte[0], null, counter);
-        reader.scan(Table.ORDERED_VALUES, new byte[0], null, counter);
+        scan(Table.KEYS, new byte[0], null, counter);
+        scan(Table.VALUES, new byte[0], null, counter);
+        scan(Table.ORDERED_VALUES, new byte[0], null, counter);
     }
 
     private void verifyBeforeCompaction() {
@@ -422,7 +392,8 @@ final class RocksDbEngine implements StorageEngine {
         }
     }
 
-    private EngineException record(RocksDBException error) {
+    @Override
+    EngineException record(RocksDBException error) {
         if (database.isClosing()) {
             return RocksDbErrors.closed(directory());
         }
@@ -500,7 +471,7 @@ final class RocksDbEngine implements StorageEngine {
 
     @Override
     public boolean hasOversizedKeys() {
-        return readLimiter.isSerial();
+        return limiter.isSerial();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.jangada.rocksdb;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.internal.os.OsError;
 
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
@@ -26,6 +27,20 @@ final class RocksDbErrors {
                             + " (random|sequential))");
 
     private RocksDbErrors() {}
+
+    /** An operation on the files of an engine directory. */
+    interface FileCall<T extends @Nullable Object> {
+        T call() throws IOException;
+    }
+
+    /** Runs {@code call}, and translates its error. */
+    static <T extends @Nullable Object> T translating(Path directory, FileCall<T> call) {
+        try {
+            return call.call();
+        } catch (IOException error) {
+            throw translate(directory, error);
+        }
+    }
 
     /** A file that is missing counts as corruption: RocksDB opens only files that it wrote. */
     static EngineException translate(Path directory, RocksDBException error) {

@@ -16,15 +16,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Semaphore;
-import java.util.function.Function;
 
 /** The reads of an engine, either from anywhere or only from memory. */
-record RocksDbReader(
-        NativeDatabase database,
-        ReadLimiter limiter,
-        boolean mayWait,
-        Function<RocksDBException, EngineException> onError)
-        implements EngineReader {
+abstract class RocksDbReader implements EngineReader {
 
     /** A seek without a bound gives up after this many deleted records. */
     private static final int SKIPPED_RECORDS_MAX = 16;
@@ -47,6 +41,19 @@ record RocksDbReader(
     private static final int ADJACENT_SCRATCH_BYTES = 4096;
 
     private static final Semaphore BATCHES = new Semaphore(2);
+
+    final NativeDatabase database;
+    final ReadLimiter limiter;
+    private final boolean mayWait;
+
+    RocksDbReader(NativeDatabase database, ReadLimiter limiter, boolean mayWait) {
+        this.database = database;
+        this.limiter = limiter;
+        this.mayWait = mayWait;
+    }
+
+    /** Notes an error of the engine, and returns the exception to throw. */
+    abstract EngineException record(RocksDBException error);
 
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
@@ -251,6 +258,6 @@ record RocksDbReader(
     }
 
     private RuntimeException translate(RocksDBException error) {
-        return RocksDbErrors.isIncomplete(error) ? new NotCachedException() : onError.apply(error);
+        return RocksDbErrors.isIncomplete(error) ? new NotCachedException() : record(error);
     }
 }

@@ -15,40 +15,37 @@ final class TableVerifier {
     /** Bypasses the page cache too, if the file system allows that. */
     static void verify(Path file) throws RocksDBException {
         try {
-            verify(file, true);
+            read(file, /* direct= */ true, /* verifies= */ true);
         } catch (RocksDBException direct) {
             if (RocksDbErrors.translate(file, direct).isCorruption()) {
                 throw direct;
             }
-            verify(file, false);
+            read(file, /* direct= */ false, /* verifies= */ true);
         }
     }
 
     /** Reads what a compaction would read, and leaves it in the page cache for that. */
     static void verifyCached(Path file) throws RocksDBException {
-        verify(file, false);
+        read(file, /* direct= */ false, /* verifies= */ true);
     }
 
     /** Returns the file's properties, whose index sizes are those before compression. */
     static TableProperties properties(Path file) throws RocksDBException {
-        try (Options options = new Options()) {
-            options.setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
-            try (NativePath path = NativePath.of(file);
-                    SstFileReader reader = new SstFileReader(options)) {
-                reader.open(path.text());
-                return reader.getTableProperties();
-            }
-        }
+        return read(file, /* direct= */ false, /* verifies= */ false);
     }
 
-    private static void verify(Path file, boolean direct) throws RocksDBException {
+    private static TableProperties read(Path file, boolean direct, boolean verifies)
+            throws RocksDBException {
         try (Options options = new Options()) {
             options.setUseDirectReads(direct)
                     .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
             try (NativePath path = NativePath.of(file);
                     SstFileReader reader = new SstFileReader(options)) {
                 reader.open(path.text());
-                reader.verifyChecksum();
+                if (verifies) {
+                    reader.verifyChecksum();
+                }
+                return reader.getTableProperties();
             }
         }
     }
