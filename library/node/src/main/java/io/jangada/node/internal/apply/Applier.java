@@ -104,10 +104,7 @@ public final class Applier<R> implements Agent {
         this.adapter = adapter;
         this.machine = adapter.machine();
         this.own = state;
-        this.capture =
-                adapter.durable() == null
-                        ? new FullSnapshotCapture(machine, own, snapshotGuard, inbox)
-                        : new Checkpointer(adapter, snapshotGuard, inbox, wake, own);
+        this.capture = new SnapshotCapture(adapter, snapshotGuard, inbox, wake, own);
         this.status = new ApplyStatus(adapter.calls());
         this.entries =
                 new EntryApplier<>(adapter, own, proposals, self, boot, this::requestSnapshot);
@@ -141,8 +138,8 @@ public final class Applier<R> implements Agent {
     }
 
     /** Queues the capture of a checkpoint that replaces a sole member's log. Driver thread. */
-    public void rebase(Checkpointer checkpointer, Position position) {
-        queue.add(new Rebase(checkpointer, position));
+    public void rebase(Position position) {
+        queue.add(new Rebase(position));
         wake.run();
     }
 
@@ -409,11 +406,11 @@ public final class Applier<R> implements Agent {
             case EntryBatch _ -> queue.discardIfSuperseded();
             case Restore restore -> restores.restoreNextChunk(restore);
             case Rebase ignored when damage.isHalted() -> false;
-            case Rebase(Checkpointer checkpointer, Position position) -> {
+            case Rebase(Position position) -> {
                 status.setActivity(Activity.SNAPSHOTTING, position.index());
                 queue.remove();
                 entries.timers().replayWithoutLog(status.lastApplied());
-                checkpointer.captureAt(position);
+                capture.captureAt(position);
                 yield true;
             }
         };

@@ -2,7 +2,6 @@ package io.jangada.node.internal.apply;
 
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
-import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.storage.Payload;
 
 import org.jspecify.annotations.Nullable;
@@ -16,10 +15,9 @@ final class ApplyQueue {
     /** An item of the work queue. Items are processed in order. */
     sealed interface Work {}
 
-    record Rebase(Checkpointer checkpointer, Position position) implements Work {}
+    record Rebase(Position position) implements Work {}
 
-    /** {@code bytesBefore} is the value of {@link #queuedBytes} when it was queued. */
-    record Restore(SnapshotChunkQueue chunks, long bytesBefore) implements Work {}
+    record Restore(SnapshotChunkQueue chunks) implements Work {}
 
     /** Consecutive entries of one term. */
     record EntryBatch(long first, long term, List<Payload> payloads) implements Work {}
@@ -30,17 +28,13 @@ final class ApplyQueue {
     /** Owned by the apply thread. */
     private final ArrayDeque<Work> admitted = new ArrayDeque<>();
 
-    /** The payload bytes ever queued. Owned by the driver. */
-    private long queuedBytes;
-
-    /** Those of them that were reported as done. Owned by the apply thread. */
-    private long reportedBytes;
+    /** The payload bytes that have left the queue since {@link #takeRemovedBytes}. Apply thread. */
+    private long removedBytes;
 
     // The driver calls the following methods.
 
     /** Copies the terms out of the log, which only the driver may read. */
     void addEntries(long first, List<Payload> payloads, LongUnaryOperator termAt) {
-        queuedBytes += Payloads.totalBytes(payloads);
         long lastTerm = termAt.applyAsLong(first + payloads.size() - 1);
         int start = 0;
         for (long term; (term = termAt.applyAsLong(first + start)) != lastTerm; ) {
@@ -53,10 +47,6 @@ final class ApplyQueue {
         }
         List<Payload> rest = start == 0 ? payloads : payloads.subList(start, payloads.size());
         add(new EntryBatch(first + start, lastTerm, rest));
-    }
-
-    void addRestore(SnapshotChunkQueue chunks) {
-        add(new Restore(chunks, queuedBytes));
     }
 
     synchronized void add(Work work) {
@@ -83,6 +73,9 @@ final class ApplyQueue {
     /** Removes the first {@code count} entries, of the first item. */
     void remove(EntryBatch batch, int count) {
         admitted.remove();
+        for (int i = 0; i < count; i++) {
+            removedBytes += batch.payloads.get(i).size();
+        }
         int size = batch.payloads.size();
         if (count < size) {
             List<Payload> rest = batch.payloads.subList(count, size);
@@ -95,20 +88,16 @@ final class ApplyQueue {
         if (admitted.stream().noneMatch(Restore.class::isInstance)) {
             return false;
         }
-        while (admitted.peek() instanceof EntryBatch) {
-            admitted.remove();
+        while (admitted.peek() instanceof EntryBatch batch) {
+            remove(batch, batch.payloads.size());
         }
         return true;
     }
 
-    void onApplied(long bytes) {
-        reportedBytes += bytes;
-    }
-
-    /** Returns the bytes of the entries before {@code restore} that were not yet reported. */
-    long onRestored(Restore restore) {
-        long skipped = restore.bytesBefore() - reportedBytes;
-        reportedBytes = restore.bytesBefore();
-        return skipped;
+    /** Returns the bytes of the entries that were applied or discarded since the last call. */
+    long takeRemovedBytes() {
+        long bytes = removedBytes;
+        removedBytes = 0;
+        return bytes;
     }
 }

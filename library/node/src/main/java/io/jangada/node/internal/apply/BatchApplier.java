@@ -28,10 +28,9 @@ final class BatchApplier<R> {
     private final Clock clock;
     private final StateMachine<R> machine;
 
-    // The current batch: its last entry, its size, and what its entries have asked for.
+    // The current batch: its last entry, and what its entries have asked for.
     private long index;
     private long term;
-    private long bytes;
     private boolean snapshotDue;
     private boolean concernsDriver;
     private @Nullable Bytes marker;
@@ -77,7 +76,6 @@ final class BatchApplier<R> {
         boolean followsRestore = index != status.lastApplied();
         resized = followsRestore || adapter.durable() == null;
         index = status.lastApplied();
-        bytes = 0;
         concernsDriver = false;
         marker = null;
         Reason failure = Reason.STOPPED;
@@ -130,7 +128,6 @@ final class BatchApplier<R> {
         if (adapter.isReplaying()) {
             adapter.replay(index, term);
         }
-        bytes += payload.size();
         snapshotDue = own.trigger.recordEntry(payload.size(), machine);
     }
 
@@ -140,8 +137,7 @@ final class BatchApplier<R> {
         measure();
         status.publish(index);
         entries.onPublished();
-        queue.onApplied(bytes);
-        DriverInbox.EntriesApplied applied = new DriverInbox.EntriesApplied(index, bytes);
+        var applied = new DriverInbox.EntriesApplied(index, queue.takeRemovedBytes());
         if (concernsDriver || proposals.isAnyOvertaken()) {
             inbox.report(applied);
         } else {

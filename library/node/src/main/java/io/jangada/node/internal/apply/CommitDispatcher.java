@@ -6,7 +6,6 @@ import io.jangada.node.internal.protocol.DamagedEntries;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverInbox.FetchedToApply;
 import io.jangada.node.internal.storage.WriteAheadLog;
-import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
 import io.jangada.raft.internal.check.Check;
@@ -150,7 +149,8 @@ public final class CommitDispatcher<R> {
             long last = Math.min(known, dispatchedIndex + BATCH_ENTRIES_MAX);
             List<Payload> cached = wal.cached(first, last);
             if (cached != null) {
-                passToApplier(first, firstBatchOf(cached));
+                // The applier's queue keeps entries after the cache has evicted them.
+                passToApplier(first, cached, batchBytesMax());
             } else if (first > durableIndex || damaged.get(first) != null || !fetch(first, last)) {
                 break;
             }
@@ -173,19 +173,6 @@ public final class CommitDispatcher<R> {
 
     public boolean holdsEntriesBack() {
         return dispatchedIndex < commitIndex;
-    }
-
-    /** The applier's queue keeps entries after the cache has evicted them. */
-    private List<Payload> firstBatchOf(List<Payload> payloads) {
-        long bytesMax = batchBytesMax();
-        long bytes = 0;
-        for (int count = 0; count < payloads.size(); count++) {
-            if (bytes >= bytesMax) {
-                return List.copyOf(payloads.subList(0, count));
-            }
-            bytes += payloads.get(count).size();
-        }
-        return payloads;
     }
 
     /**
@@ -226,15 +213,23 @@ public final class CommitDispatcher<R> {
                     "an entry read from disk has a different term than the committed entry");
         }
         fetching = false;
-        passToApplier(read.first(), event.found());
+        passToApplier(read.first(), event.found(), Long.MAX_VALUE);
     }
 
-    private void passToApplier(long first, List<Payload> payloads) {
+    /** Passes on the first of {@code found}, until they have {@code bytesMax}. */
+    private void passToApplier(long first, List<Payload> found, long bytesMax) {
         Check.that(
                 first == dispatchedIndex + 1,
                 "entries were passed to the applier out of order or twice");
+        int count = 0;
+        long bytes = 0;
+        while (count < found.size() && bytes < bytesMax) {
+            bytes += found.get(count++).size();
+        }
+        List<Payload> payloads =
+                count == found.size() ? found : List.copyOf(found.subList(0, count));
         dispatchedIndex += payloads.size();
-        addUnapplied(Payloads.totalBytes(payloads));
+        addUnapplied(bytes);
         applier.apply(first, payloads, termAt);
     }
 

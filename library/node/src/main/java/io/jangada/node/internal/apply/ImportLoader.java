@@ -110,7 +110,7 @@ final class ImportLoader {
     private Loader openBody(int clusterVersion) {
         if (!machine.canImport(clusterVersion)) {
             shared.abandon();
-            return Loader.whole(ignored -> {});
+            return SnapshotEnvelope.DISCARDING;
         }
         Loader opened = machine.restorer(clusterVersion);
         body = opened;

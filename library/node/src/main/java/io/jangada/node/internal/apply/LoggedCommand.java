@@ -1,6 +1,8 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.Loader;
+import io.jangada.node.SnapshotPolicy;
+import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.storage.Inspection;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
@@ -97,24 +99,12 @@ public final class LoggedCommand {
 
     private static List<Fragment> fragmentsInSnapshot(Disk disk, Inspection inspection)
             throws IOException {
-        List<Fragment> fragments = new ArrayList<>();
-        Loader loader =
-                FragmentSnapshot.unwrap(
-                        new DiscardingLoader(),
-                        assembler ->
-                                assembler.held().forEach(held -> fragments.add(held.fragment())));
+        NodeState state = new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT);
+        Loader loader = SnapshotEnvelope.unwrap(state, _ -> SnapshotEnvelope.DISCARDING);
         if (!inspection.snapshots().isEmpty()
                 && inspection.readSnapshot(disk, inspection.snapshots().getLast(), loader::take)) {
             loader.end();
         }
-        return fragments;
-    }
-
-    private static final class DiscardingLoader implements Loader {
-        @Override
-        public void take(Bytes piece) {}
-
-        @Override
-        public void end() {}
+        return state.fragments().held().stream().map(FragmentAssembler.Held::fragment).toList();
     }
 }

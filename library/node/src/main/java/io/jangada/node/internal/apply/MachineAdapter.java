@@ -10,7 +10,6 @@ import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.session.SavedResults;
 import io.jangada.node.internal.timer.LostTimersException;
-import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -152,13 +151,7 @@ public final class MachineAdapter<R> {
 
     private static Loader skip(SnapshotChunkQueue chunks) {
         chunks.skipRest();
-        return new Loader() {
-            @Override
-            public void take(Bytes piece) {}
-
-            @Override
-            public void end() {}
-        };
+        return SnapshotEnvelope.DISCARDING;
     }
 
     /** Declares the machine's state, as it is, to be that of the later position {@code next}. */

@@ -6,9 +6,13 @@ import io.jangada.node.Loader;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.buffer.ByteQueue;
-import io.jangada.node.internal.buffer.HeaderSplitter;
 import io.jangada.node.internal.buffer.PrefixedImage;
+import io.jangada.node.internal.wire.EntryCodec;
+import io.jangada.node.internal.wire.Fragment;
+import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
+
+import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -19,15 +23,29 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 
 /**
- * Wraps a state machine's snapshot with the member's {@link NodeState}. The header has format 1,
- * which release 0.4.0 reads, at {@link ClusterVersion#INITIAL}, and format 2 above it. {@code
- * node/FORMATS.md} describes both.
+ * Wraps a state machine's snapshot with the member's {@link NodeState}. The fragments of incomplete
+ * commands come first, each after its negated length, and then a header after its length. The
+ * header has format 1, which release 0.4.0 reads, at {@link ClusterVersion#INITIAL}, and format 2
+ * above it. {@code node/FORMATS.md} describes both.
  */
 public final class SnapshotEnvelope {
     private static final byte PLAIN_FORMAT = 1;
     private static final byte SECTIONED_FORMAT = 2;
     private static final int COUNTER_BYTES = 2 * Long.BYTES;
     private static final int SECTION_HEADER_BYTES = 2 * Integer.BYTES;
+
+    /** A fragment's log index, and the longest payload that the log can hold. */
+    private static final int FRAGMENT_BYTES_MAX = Long.BYTES + (1 << 24);
+
+    /** Takes the place of a state machine that needs nothing of the snapshot. */
+    static final Loader DISCARDING =
+            new Loader() {
+                @Override
+                public void take(Bytes piece) {}
+
+                @Override
+                public void end() {}
+            };
 
     private SnapshotEnvelope() {}
 
@@ -39,7 +57,22 @@ public final class SnapshotEnvelope {
                         : sectionedHeader(table, state);
         List<Bytes> parts = new ArrayList<>();
         addWithLength(header, parts);
-        return FragmentSnapshot.wrap(state.fragments(), PrefixedImage.ofParts(parts, machine));
+        return PrefixedImage.of(
+                state.fragments().held().stream().map(SnapshotEnvelope::piece).toList(),
+                PrefixedImage.ofParts(parts, machine));
+    }
+
+    /** Copies no payload; the thread that reads the snapshot encodes one fragment at a time. */
+    private static PrefixedImage.Piece piece(FragmentAssembler.Held held) {
+        int length = Long.BYTES + Fragment.HEADER_BYTES + held.fragment().part().size();
+        return new PrefixedImage.Piece(
+                Integer.BYTES + length,
+                () -> {
+                    ByteBuffer record = ByteBuffer.allocate(Integer.BYTES + length);
+                    record.putInt(-length).putLong(held.index());
+                    EntryCodec.encode(held.fragment()).bytes().writeTo(record);
+                    return Bytes.owned(record.array());
+                });
     }
 
     private static void addWithLength(List<Bytes> content, List<Bytes> to) {
@@ -80,32 +113,13 @@ public final class SnapshotEnvelope {
      */
     public static Loader unwrap(NodeState state, IntFunction<Loader> machine) {
         state.sessions().prepareRestore();
-        return FragmentSnapshot.unwrap(new VersionCheck(state, machine), state::restoreFragments);
+        return new Reader(state, machine);
     }
 
     /** Like {@link #unwrap}, for a reader that wants only the state machine's part. */
     public static Loader skipHeader(Loader machine) {
         return unwrap(
                 new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT), version -> machine);
-    }
-
-    private static void restore(ByteQueue header, NodeState state) {
-        byte format = header.size() == 0 ? 0 : header.readByte();
-        boolean sectioned = format == SECTIONED_FORMAT;
-        int fixedBytes = (sectioned ? Integer.BYTES : 0) + COUNTER_BYTES;
-        check(
-                (sectioned || format == PLAIN_FORMAT) && header.size() >= fixedBytes,
-                "is truncated or has an unknown version");
-        int clusterVersion = sectioned ? header.readInt() : ClusterVersion.INITIAL;
-        check(
-                !sectioned || clusterVersion > ClusterVersion.INITIAL,
-                "has the invalid cluster version " + clusterVersion);
-        long bytes = header.readLong();
-        long entries = header.readLong();
-        Map<Integer, ByteQueue> sections =
-                sectioned ? readSections(header) : Map.of(NodeState.DEDUPLICATION_SECTION, header);
-        state.restore(clusterVersion, sections);
-        state.trigger.restore(bytes, entries);
     }
 
     private static SortedMap<Integer, ByteQueue> readSections(ByteQueue rest) {
@@ -126,41 +140,121 @@ public final class SnapshotEnvelope {
         }
     }
 
-    /**
-     * Refuses a snapshot of an unsupported cluster version at its first bytes, before the state
-     * machine can fail on a format that it does not know. Every format from 2 on starts alike.
-     */
-    private static final class VersionCheck implements Loader {
-        private static final int FORMAT_OFFSET = Integer.BYTES;
-        private static final int VERSION_OFFSET = FORMAT_OFFSET + 1;
-
-        private final ByteBuffer start = ByteBuffer.allocate(VERSION_OFFSET + Integer.BYTES);
+    /** Its memory grows with the bytes that arrive, and not with a declared length. */
+    private static final class Reader implements Loader {
         private final NodeState state;
-        private final Loader next;
-        private int version = ClusterVersion.INITIAL;
+        private final IntFunction<Loader> machine;
+        private final FragmentAssembler fragments = new FragmentAssembler();
 
-        VersionCheck(NodeState state, IntFunction<Loader> machine) {
+        /** The length, the fragment or the header that is being read. */
+        private final ByteQueue field = new ByteQueue();
+
+        private long missingBytes = Integer.BYTES;
+
+        /** The length before {@link #field}; null while that is a length itself. */
+        private @Nullable Integer length;
+
+        /** The cluster version; 0 until the header has arrived. */
+        private int version;
+
+        private @Nullable Loader body;
+
+        Reader(NodeState state, IntFunction<Loader> machine) {
             this.state = state;
-            this.next =
-                    new HeaderSplitter(
-                            header -> restore(header, state), () -> machine.apply(version));
+            this.machine = machine;
         }
 
         @Override
         public void take(Bytes chunk) {
-            if (start.hasRemaining()) {
-                chunk.slice(0, Math.min(chunk.size(), start.remaining())).writeTo(start);
-                if (!start.hasRemaining() && start.get(FORMAT_OFFSET) >= SECTIONED_FORMAT) {
-                    version = start.getInt(VERSION_OFFSET);
-                    state.requireSupported(version);
+            Bytes left = chunk;
+            while (version == 0 && !left.isEmpty()) {
+                int part = (int) Math.min(missingBytes, left.size());
+                field.add(left.slice(0, part));
+                left = left.slice(part, left.size());
+                missingBytes -= part;
+                if (missingBytes == 0) {
+                    endField();
                 }
             }
-            next.take(chunk);
+            if (!left.isEmpty()) {
+                body().take(left);
+            }
+        }
+
+        private void endField() {
+            if (length == null) {
+                length = field.readInt();
+                missingBytes = Math.abs((long) length);
+                check(
+                        length > 0
+                                || (missingBytes > Long.BYTES + Fragment.HEADER_BYTES
+                                        && missingBytes <= FRAGMENT_BYTES_MAX),
+                        "is malformed: a record has " + missingBytes + " bytes");
+            } else if (length < 0) {
+                readFragment();
+                length = null;
+                missingBytes = Integer.BYTES;
+            } else {
+                version = readVersion();
+            }
+        }
+
+        private void readFragment() {
+            long index = field.readLong();
+            check(
+                    EntryCodec.decode(new Payload(Payload.Kind.COMMAND, field.readAll()))
+                                    instanceof Fragment fragment
+                            && fragments.add(index, fragment) == null
+                            && fragment.equals(fragments.last(fragment.id().member())),
+                    "is malformed: the fragment at index "
+                            + index
+                            + " continues no incomplete command");
+        }
+
+        /**
+         * Refuses an unsupported version before the state machine can fail on a format that it does
+         * not know. Every format from 2 on starts alike.
+         */
+        private int readVersion() {
+            byte format = field.readByte();
+            int found = ClusterVersion.INITIAL;
+            if (format >= SECTIONED_FORMAT && field.size() >= Integer.BYTES) {
+                found = field.readInt();
+                state.requireSupported(found);
+            }
+            check(
+                    (format == SECTIONED_FORMAT || format == PLAIN_FORMAT)
+                            && field.size() >= COUNTER_BYTES,
+                    "is truncated or has an unknown version");
+            check(
+                    format == PLAIN_FORMAT || found > ClusterVersion.INITIAL,
+                    "has the invalid cluster version " + found);
+            return found;
+        }
+
+        private Loader body() {
+            if (body == null) {
+                body = machine.apply(version);
+            }
+            return body;
         }
 
         @Override
         public void end() {
-            next.end();
+            if (version == 0) {
+                throw new IllegalArgumentException(
+                        "the snapshot ends before its header is complete");
+            }
+            long bytes = field.readLong();
+            long entries = field.readLong();
+            state.restore(
+                    version,
+                    version == ClusterVersion.INITIAL
+                            ? Map.of(NodeState.DEDUPLICATION_SECTION, field)
+                            : readSections(field));
+            state.trigger.restore(bytes, entries);
+            state.restoreFragments(fragments);
+            body().end();
         }
     }
 }

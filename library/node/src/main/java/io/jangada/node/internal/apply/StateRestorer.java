@@ -83,7 +83,7 @@ final class StateRestorer {
     /** Driver thread. */
     void enqueue(SnapshotChunkQueue chunks) {
         pendingRestores.incrementAndGet();
-        queue.addRestore(chunks);
+        queue.add(new Restore(chunks));
     }
 
     /** Whether a restore is queued or running. Any thread. */
@@ -188,6 +188,6 @@ final class StateRestorer {
         pendingRestores.decrementAndGet();
         entries.onPublished();
         inbox.report(
-                new DriverInbox.EntriesApplied(status.lastApplied(), queue.onRestored(restore)));
+                new DriverInbox.EntriesApplied(status.lastApplied(), queue.takeRemovedBytes()));
     }
 }

@@ -3,35 +3,27 @@ package io.jangada.node.internal.buffer;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Separates a length-prefixed header from the rest of a snapshot, wherever the chunk boundaries
  * fall. Its memory grows with the bytes that arrive, not with the declared length.
  */
 public final class HeaderSplitter implements Loader {
-    private final Consumer<ByteQueue> headerConsumer;
-    private final Supplier<Loader> bodyFactory;
+    private final Consumer<Bytes> headerConsumer;
+    private final Loader body;
     private final ByteQueue header = new ByteQueue();
     private int missingBytes = Integer.BYTES;
     private boolean hasLength;
-    private @Nullable Loader body;
 
-    /**
-     * @param headerConsumer called at the end, just before the body ends
-     * @param bodyFactory called once, after the header has arrived
-     */
-    public HeaderSplitter(Consumer<ByteQueue> headerConsumer, Supplier<Loader> bodyFactory) {
+    private HeaderSplitter(Consumer<Bytes> headerConsumer, Loader body) {
         this.headerConsumer = headerConsumer;
-        this.bodyFactory = bodyFactory;
+        this.body = body;
     }
 
     /** Passes the header to {@code header} at the end, just before {@code body} ends. */
     public static Loader of(Consumer<Bytes> header, Loader body) {
-        return new HeaderSplitter(bytes -> header.accept(bytes.readAll()), () -> body);
+        return new HeaderSplitter(header, body);
     }
 
     @Override
@@ -47,7 +39,7 @@ public final class HeaderSplitter implements Loader {
             }
         }
         if (!left.isEmpty()) {
-            body().take(left);
+            body.take(left);
         }
     }
 
@@ -65,14 +57,7 @@ public final class HeaderSplitter implements Loader {
         if (missingBytes != 0) {
             throw new IllegalArgumentException("the snapshot ends before its header is complete");
         }
-        headerConsumer.accept(header);
-        body().end();
-    }
-
-    private Loader body() {
-        if (body == null) {
-            body = bodyFactory.get();
-        }
-        return body;
+        headerConsumer.accept(header.readAll());
+        body.end();
     }
 }

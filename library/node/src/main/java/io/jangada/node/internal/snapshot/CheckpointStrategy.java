@@ -2,7 +2,6 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
-import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.apply.MachineAdapter;
 import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.ProtocolInput;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckpointStrategy implements SnapshotStrategy {
     private final SnapshotContext context;
-    private final Checkpointer checkpointer;
     private final MachineAdapter<?> machine;
     private final SnapshotSaver saver;
     private final SnapshotTransfers transfers;
@@ -34,16 +32,11 @@ final class CheckpointStrategy implements SnapshotStrategy {
     private long checkpointNotBeforeNanos;
 
     CheckpointStrategy(
-            SnapshotContext context,
-            Checkpointer checkpointer,
-            SnapshotSaver saver,
-            Runnable offerSnapshot,
-            long now) {
+            SnapshotContext context, SnapshotSaver saver, Runnable offerSnapshot, long now) {
         this.context = context;
-        this.checkpointer = checkpointer;
-        this.machine = checkpointer.adapter();
+        this.machine = context.applier().capture().adapter();
         this.saver = saver;
-        this.transfers = new SnapshotTransfers(context, checkpointer, now);
+        this.transfers = new SnapshotTransfers(context, now);
         this.offerSnapshot = offerSnapshot;
         this.checkpointNotBeforeNanos = now;
     }
@@ -61,9 +54,7 @@ final class CheckpointStrategy implements SnapshotStrategy {
         if (at != null) {
             if (context.protocol().isRebaseDue() && claimCheckpoint(now)) {
                 context.applier()
-                        .rebase(
-                                checkpointer,
-                                new Position(at.lastIncludedIndex(), at.lastIncludedTerm()));
+                        .rebase(new Position(at.lastIncludedIndex(), at.lastIncludedTerm()));
             }
         } else {
             transfers.tick(now);

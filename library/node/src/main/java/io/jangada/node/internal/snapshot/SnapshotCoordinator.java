@@ -2,7 +2,6 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.Reason;
 import io.jangada.node.SaveSnapshotOutcome;
-import io.jangada.node.internal.apply.Checkpointer;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.DriverInbox;
@@ -49,8 +48,8 @@ public final class SnapshotCoordinator {
         this.installer = new SnapshotInstaller(context, commitDispatcher, retention, saver);
         Runnable offer = this::offerToLostFollowers;
         this.strategy =
-                context.applier().capture() instanceof Checkpointer checkpointer
-                        ? new CheckpointStrategy(context, checkpointer, saver, offer, now)
+                context.applier().capture().isDurable()
+                        ? new CheckpointStrategy(context, saver, offer, now)
                         : new FullSnapshotStrategy(context.protocol(), saver, offer);
         this.diskSpace =
                 new DiskSpacePolicy(

@@ -2,7 +2,7 @@ package io.jangada.node.internal.snapshot;
 
 import io.jangada.node.Image;
 import io.jangada.node.SnapshotPolicy;
-import io.jangada.node.internal.apply.Checkpointer;
+import io.jangada.node.internal.apply.SnapshotCapture;
 import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
@@ -59,7 +59,7 @@ final class SnapshotTransfers {
     private final Raft raft;
     private final DriverLog log;
     private final WriteAheadLog wal;
-    private final Checkpointer checkpointer;
+    private final SnapshotCapture capture;
     private final SnapshotExporter exporter;
     private final SnapshotBackoff backoff;
     private final TreeMap<ServerId, Transfer> transfers = new TreeMap<>();
@@ -77,12 +77,12 @@ final class SnapshotTransfers {
     /** When the export counts as unused, unless it is requested before. */
     private long unusedAtNanos;
 
-    SnapshotTransfers(SnapshotContext context, Checkpointer checkpointer, long now) {
+    SnapshotTransfers(SnapshotContext context, long now) {
         this.policy = context.config().snapshots();
         this.raft = context.raft();
         this.log = context.log();
         this.wal = context.wal();
-        this.checkpointer = checkpointer;
+        this.capture = context.applier().capture();
         this.exporter = Objects.requireNonNull(context.worker().exporter());
         this.backoff = new SnapshotBackoff(context.config().core().electionTimeoutMin());
         this.captureNotBeforeNanos = now;
@@ -119,7 +119,7 @@ final class SnapshotTransfers {
     private @Nullable Snapshot exportIfReady(long now) {
         if (export == null && !capturing && !isPausing(now)) {
             capturing = true;
-            checkpointer.requestExport();
+            capture.requestExport();
         }
         return ready ? export : null;
     }

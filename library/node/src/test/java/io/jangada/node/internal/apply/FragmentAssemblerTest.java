@@ -8,8 +8,6 @@ import io.jangada.node.Loader;
 import io.jangada.node.SeekableImage;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.VersionSupport;
-import io.jangada.node.internal.buffer.HeaderSplitter;
-import io.jangada.node.internal.buffer.PrefixedImage;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.EntryContent;
 import io.jangada.node.internal.wire.Fragment;
@@ -123,8 +121,8 @@ final class FragmentAssemblerTest {
     }
 
     @Test
-    void snapshotWithoutFragmentsIsTheEnvelopeAlone() {
-        assertThat(snapshot()).isEqualTo(readAll(envelope()));
+    void snapshotWithoutFragmentsBeginsWithItsHeader() {
+        assertThat(snapshot()).isEqualTo(Bytes.utf8("\0\0\0\21\1" + "\0".repeat(16) + "state"));
     }
 
     @Test
@@ -162,10 +160,7 @@ final class FragmentAssemblerTest {
                         return stream.next();
                     }
                 };
-        SeekableImage image =
-                (SeekableImage)
-                        FragmentSnapshot.wrap(
-                                assembler, PrefixedImage.withHeader(Bytes.utf8("header"), machine));
+        SeekableImage image = (SeekableImage) SnapshotEnvelope.wrap(stateWith(assembler), machine);
         Bytes all = readAll(image);
 
         assertThat(image.size()).isEqualTo(all.size());
@@ -179,14 +174,10 @@ final class FragmentAssemblerTest {
     @Test
     void offlineToolsReadTheStateBehindTheFragments() {
         assertThat(add(ID, 0, 1)).isNull();
-        Image envelope =
-                SnapshotEnvelope.wrap(
-                        new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT),
-                        Image.of(Bytes.utf8("state")));
         List<String> states = new ArrayList<>();
         Loader restorer =
                 SnapshotEnvelope.skipHeader(Loader.whole(state -> states.add(state.text())));
-        restorer.take(readAll(FragmentSnapshot.wrap(assembler, envelope)));
+        restorer.take(snapshot());
         restorer.end();
         assertThat(states).containsExactly("state");
     }
@@ -195,7 +186,7 @@ final class FragmentAssemblerTest {
     void refusesTruncatedSnapshotAndFragmentsOutOfOrder() {
         assertThat(add(ID, 0, 1)).isNull();
         Bytes snapshot = snapshot();
-        int fragmentBytes = snapshot.size() - readAll(envelope()).size();
+        int fragmentBytes = snapshot.size() - readAll(envelope(new FragmentAssembler())).size();
         for (int end = 0; end <= fragmentBytes; end++) {
             Bytes truncated = snapshot.slice(0, end);
             assertThatThrownBy(() -> restore(truncated, 7))
@@ -207,12 +198,18 @@ final class FragmentAssemblerTest {
                 .hasMessageContaining("a record has 2147483648 bytes");
     }
 
-    private static Image envelope() {
-        return PrefixedImage.withHeader(Bytes.utf8("header"), Image.of(Bytes.utf8("state")));
+    private static NodeState stateWith(FragmentAssembler fragments) {
+        NodeState state = new NodeState(VersionSupport.DEFAULT, SnapshotPolicy.DEFAULT);
+        state.restoreFragments(fragments);
+        return state;
+    }
+
+    private static Image envelope(FragmentAssembler fragments) {
+        return SnapshotEnvelope.wrap(stateWith(fragments), Image.of(Bytes.utf8("state")));
     }
 
     private Bytes snapshot() {
-        return readAll(FragmentSnapshot.wrap(assembler, envelope()));
+        return readAll(envelope(assembler));
     }
 
     private static Bytes readAll(Image image) {
@@ -224,19 +221,15 @@ final class FragmentAssemblerTest {
     }
 
     private static FragmentAssembler restore(Bytes snapshot, int chunkBytes) {
-        List<String> envelope = new ArrayList<>();
-        List<FragmentAssembler> restored = new ArrayList<>();
+        List<String> states = new ArrayList<>();
+        NodeState own = stateWith(new FragmentAssembler());
         Loader restorer =
-                FragmentSnapshot.unwrap(
-                        HeaderSplitter.of(
-                                header -> envelope.add(header.text()),
-                                Loader.whole(state -> envelope.add(state.text()))),
-                        restored::add);
+                SnapshotEnvelope.unwrap(own, _ -> Loader.whole(state -> states.add(state.text())));
         for (int at = 0; at < snapshot.size(); at += chunkBytes) {
             restorer.take(snapshot.slice(at, Math.min(snapshot.size(), at + chunkBytes)));
         }
         restorer.end();
-        assertThat(envelope).containsExactly("header", "state");
-        return restored.getFirst();
+        assertThat(states).containsExactly("state");
+        return own.fragments();
     }
 }
