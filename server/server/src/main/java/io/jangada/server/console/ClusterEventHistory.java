@@ -19,8 +19,7 @@ import java.util.stream.Stream;
  * The latest elections, membership changes and snapshots that this member has seen since its start.
  * The Raft, apply and snapshot threads add events, and any thread may read them.
  */
-public final class ClusterEventHistory
-        implements NodeListener, ServerStateMachine.SnapshotListener {
+public final class ClusterEventHistory implements NodeListener, ServerStateMachine.ApplyListener {
     /** Snapshots have a ring of their own, so that a busy member does not forget its elections. */
     static final int CLUSTER_EVENTS_MAX = 100;
 

@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
 
@@ -124,7 +125,7 @@ final class MemberState {
         }
 
         @Override
-        public void storeRestored() {
+        public void snapshotRestored(long revision) {
             recorder.storeRestored();
         }
     }
@@ -169,6 +170,14 @@ final class MemberState {
                 new ConsistencyChecker(
                         self, config.consistencyChecks(), alarmFile.read(), clock.now());
         spool = openSpool(config, database);
+        timeline = new ClusterEventHistory(self, InstantSource.system());
+        List<ServerStateMachine.ApplyListener> listeners =
+                new ArrayList<>(List.of(applied, events, new ClaimListener(claims), timeline));
+        if (spool != null) {
+            listeners.add(
+                    new RecordingListener(
+                            new ChangeRecorder(database, spool), new StandbyRecorder(database)));
+        }
         machine =
                 new ServerStateMachine(
                         database,
@@ -179,18 +188,8 @@ final class MemberState {
                         checker,
                         checkerWork::fire,
                         watches::onBatchApplied,
-                        spool == null
-                                ? List.of(applied, events, new ClaimListener(claims))
-                                : List.of(
-                                        applied,
-                                        events,
-                                        new ClaimListener(claims),
-                                        new RecordingListener(
-                                                new ChangeRecorder(database, spool),
-                                                new StandbyRecorder(database))));
+                        listeners);
 
-        timeline = new ClusterEventHistory(self, InstantSource.system());
-        machine.setSnapshotListener(timeline);
         machine.readWatchPinFrom(watches::pinnedRevision);
     }
 

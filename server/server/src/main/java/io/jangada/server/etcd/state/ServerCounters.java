@@ -8,6 +8,7 @@ import io.jangada.kv.Result;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.PrometheusWriter;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,19 +27,43 @@ public final class ServerCounters {
 
     private static final long SLOW_READ_INDEX_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    private record Counter(String name, String help, LongAdder count) {}
+
     private final SnapshotLoadProgress snapshotLoad = new SnapshotLoadProgress();
-    private final LongAdder puts = new LongAdder();
-    private final LongAdder deletes = new LongAdder();
-    private final LongAdder ranges = new LongAdder();
-    private final LongAdder txns = new LongAdder();
-    private final LongAdder leasesGranted = new LongAdder();
-    private final LongAdder leasesRevoked = new LongAdder();
-    private final LongAdder leasesRenewed = new LongAdder();
-    private final LongAdder slowApplies = new LongAdder();
-    private final LongAdder slowReadIndexes = new LongAdder();
-    private final LongAdder failedReadIndexes = new LongAdder();
-    private final LongAdder healthy = new LongAdder();
-    private final LongAdder unhealthy = new LongAdder();
+
+    /** The counters without labels, which the following fields add. */
+    private final List<Counter> counters = new ArrayList<>();
+
+    private final LongAdder puts = storeCounter("put");
+    private final LongAdder deletes = storeCounter("delete");
+    private final LongAdder ranges = storeCounter("range");
+    private final LongAdder txns = storeCounter("txn");
+    private final LongAdder leasesGranted =
+            counter("etcd_debugging_lease_granted_total", "The total number of granted leases.");
+    private final LongAdder leasesRevoked =
+            counter("etcd_debugging_lease_revoked_total", "The total number of revoked leases.");
+    private final LongAdder leasesRenewed =
+            counter(
+                    "etcd_debugging_lease_renewed_total",
+                    "The number of renewed leases seen by the leader.");
+    private final LongAdder slowApplies =
+            counter(
+                    "etcd_server_slow_apply_total",
+                    "The total number of slow apply requests (likely overloaded from slow disk).");
+    private final LongAdder slowReadIndexes =
+            counter(
+                    "etcd_server_slow_read_indexes_total",
+                    "The total number of pending read indexes not in sync with leader's or timed"
+                            + " out read index requests.");
+    private final LongAdder failedReadIndexes =
+            counter(
+                    "etcd_server_read_indexes_failed_total",
+                    "The total number of failed read indexes seen.");
+    private final LongAdder healthy =
+            counter("etcd_server_health_success", "The total number of successful health checks");
+    private final LongAdder unhealthy =
+            counter("etcd_server_health_failures", "The total number of failed health checks");
+
     private final Map<CheckVerdict, Long> verdicts = new ConcurrentHashMap<>();
 
     /**
@@ -51,6 +76,19 @@ public final class ServerCounters {
 
     /** Results by the labels of a probe and one of its checks. There are only a few. */
     private final Map<String, CheckCounts> checks = new ConcurrentHashMap<>();
+
+    private LongAdder counter(String name, String help) {
+        counters.add(new Counter(name, help, new LongAdder()));
+        return counters.getLast().count;
+    }
+
+    /** Has two names: etcd used the longer one until 3.5, and dashboards still do. */
+    private LongAdder storeCounter(String operation) {
+        String help = "Total number of " + operation + "s seen by this member.";
+        LongAdder count = counter("etcd_mvcc_" + operation + "_total", help);
+        counters.add(new Counter("etcd_debugging_mvcc_" + operation + "_total", help, count));
+        return count;
+    }
 
     public SnapshotLoadProgress snapshotLoad() {
         return snapshotLoad;
@@ -139,27 +177,14 @@ public final class ServerCounters {
 
     /** Writes all metrics. */
     public void write(PrometheusWriter out) {
-        writeServerMetrics(out);
+        counters.forEach(each -> out.counter(each.name, each.help, each.count.sum()));
         out.beginHistogram(
                 "etcd_server_apply_duration_seconds",
                 "The latency distributions of v2 apply called by backend.");
         writeDurations(successDurations, "true", out);
         writeDurations(failureDurations, "false", out);
-        writeStoreMetrics(out);
         writeHealthChecks(out);
         writeConsistencyChecks(out);
-        out.counter(
-                "etcd_debugging_lease_granted_total",
-                "The total number of granted leases.",
-                leasesGranted.sum());
-        out.counter(
-                "etcd_debugging_lease_revoked_total",
-                "The total number of revoked leases.",
-                leasesRevoked.sum());
-        out.counter(
-                "etcd_debugging_lease_renewed_total",
-                "The number of renewed leases seen by the leader.",
-                leasesRenewed.sum());
     }
 
     public void recordConsistencyCheck(CheckVerdict verdict) {
@@ -176,30 +201,6 @@ public final class ServerCounters {
         }
     }
 
-    private void writeServerMetrics(PrometheusWriter out) {
-        out.counter(
-                "etcd_server_slow_apply_total",
-                "The total number of slow apply requests (likely overloaded from slow disk).",
-                slowApplies.sum());
-        out.counter(
-                "etcd_server_slow_read_indexes_total",
-                "The total number of pending read indexes not in sync with leader's or timed out"
-                        + " read index requests.",
-                slowReadIndexes.sum());
-        out.counter(
-                "etcd_server_read_indexes_failed_total",
-                "The total number of failed read indexes seen.",
-                failedReadIndexes.sum());
-        out.counter(
-                "etcd_server_health_success",
-                "The total number of successful health checks",
-                healthy.sum());
-        out.counter(
-                "etcd_server_health_failures",
-                "The total number of failed health checks",
-                unhealthy.sum());
-    }
-
     private static void writeDurations(
             Map<String, DurationHistogram> durations, String success, PrometheusWriter out) {
         new TreeMap<>(durations)
@@ -207,22 +208,6 @@ public final class ServerCounters {
                         out.histogramSamples(
                                 labels("op", operation, "success", success, "version", "v3"),
                                 took));
-    }
-
-    /**
-     * Writes each counter under two names: etcd used the longer ones until 3.5, and dashboards
-     * still do.
-     */
-    private void writeStoreMetrics(PrometheusWriter out) {
-        Map.of("put", puts, "delete", deletes, "range", ranges, "txn", txns)
-                .forEach((operation, count) -> {
-                    for (String subsystem : List.of("mvcc", "debugging_mvcc")) {
-                        out.counter(
-                                "etcd_" + subsystem + "_" + operation + "_total",
-                                "Total number of " + operation + "s seen by this member.",
-                                count.sum());
-                    }
-                });
     }
 
     private void writeHealthChecks(PrometheusWriter out) {

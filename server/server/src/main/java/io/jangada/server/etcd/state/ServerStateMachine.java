@@ -57,7 +57,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final List<ApplyListener> recorders;
     private volatile LongSupplier revisionPinnedByWatches = () -> Long.MAX_VALUE;
     private volatile LongSupplier lingerNanos = () -> 0;
-    private volatile SnapshotListener snapshotListener = new SnapshotListener() {};
 
     /**
      * Observes what is applied, on the apply thread. It must not change replicated state. Most
@@ -81,25 +80,17 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
 
         default void batchApplied(long index) {}
 
-        /** A snapshot has replaced the store. */
-        default void storeRestored() {}
-
-        /** A member announced a name that differs from the one known so far. */
-        default void memberNamed(long index, ServerId member, String name) {}
-    }
-
-    /**
-     * Observes the node's snapshots, with the store's revision in each. Methods must be short, and
-     * run on the apply thread or the snapshot thread.
-     */
-    public interface SnapshotListener {
-        /** The node has begun to save a checkpoint. */
+        /** The node has begun to save a checkpoint of the store at {@code revision}. */
         default void snapshotTaken(long revision) {}
 
         /** The node has captured a snapshot to send to a follower. */
         default void snapshotExported(long revision) {}
 
+        /** A snapshot has replaced the store. */
         default void snapshotRestored(long revision) {}
+
+        /** A member announced a name that differs from the one known so far. */
+        default void memberNamed(long index, ServerId member, String name) {}
     }
 
     private volatile Runnable chargeState = () -> {};
@@ -212,7 +203,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     @Override
     public void flush() {
         database.flush();
-        snapshotListener.snapshotTaken(database.store().revision());
+        listeners.forEach(listener -> listener.snapshotTaken(database.store().revision()));
     }
 
     @Override
@@ -475,31 +466,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     @Override
     public ServerSnapshot snapshot() {
         StoreImage store = database.snapshot();
-        Image whole = PrefixedImage.withHeader(attributes.encode(), store);
-        return new ServerSnapshot(store, reportWhenRead(whole, database.store().revision()));
-    }
-
-    /**
-     * Only the node reads the whole snapshot, to save it. Backups and hashes read only the store.
-     */
-    private Image reportWhenRead(Image whole, long revision) {
-        return new Image() {
-            private boolean reported;
-
-            @Override
-            public @Nullable Bytes next() {
-                if (!reported) {
-                    reported = true;
-                    snapshotListener.snapshotTaken(revision);
-                }
-                return whole.next();
-            }
-
-            @Override
-            public void close() {
-                whole.close();
-            }
-        };
+        return new ServerSnapshot(store, PrefixedImage.withHeader(attributes.encode(), store));
     }
 
     @Override
@@ -507,7 +474,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         if (hasAlarm()) {
             return null;
         }
-        snapshotListener.snapshotExported(database.store().revision());
+        listeners.forEach(listener -> listener.snapshotExported(database.store().revision()));
         return PrefixedImage.withHeader(attributes.encode(), database.snapshotForFollower());
     }
 
@@ -565,10 +532,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         return restorer(database.restorer(clusterVersion));
     }
 
-    public void setSnapshotListener(SnapshotListener listener) {
-        snapshotListener = listener;
-    }
-
     private Loader restorer(Loader store) {
         Loader whole = HeaderSplitter.of(attributes::restore, store);
         return new Loader() {
@@ -584,7 +547,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
                 isStandby = standby.isStandby();
                 onlyPutsUpTo = -1;
                 raiseServingVersion();
-                listeners.forEach(ApplyListener::storeRestored);
                 if (checker != null) {
                     checker.restored();
                 }
@@ -592,7 +554,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
                 counters.snapshotLoad().end();
                 storeAttributes();
                 tokens.dropInvalidated();
-                snapshotListener.snapshotRestored(database.store().revision());
+                listeners.forEach(
+                        listener -> listener.snapshotRestored(database.store().revision()));
             }
         };
     }
