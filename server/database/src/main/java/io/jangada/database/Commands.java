@@ -1,7 +1,6 @@
 package io.jangada.database;
 
 import io.jangada.database.internal.codec.AuthCodec;
-import io.jangada.database.internal.codec.CommandSizes;
 import io.jangada.database.internal.codec.DecodedCommand;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
@@ -114,50 +113,40 @@ public final class Commands {
      * that of {@link #withCaller}, which would copy the command.
      */
     public static Bytes encode(Caller caller, Command command, long quotaBytes) {
-        int type =
-                switch (command) {
-                    case Put ignored -> PUT;
-                    case DeleteRange ignored -> DELETE_RANGE;
-                    case Txn ignored -> TXN;
-                    case Compact ignored -> COMPACT;
-                    case LeaseGrant ignored -> LEASE_GRANT;
-                    case LeaseRevoke ignored -> LEASE_REVOKE;
-                    case LeaseKeeper ignored -> LEASE_KEEPER;
-                    case LeaseCheckpoint ignored -> LEASE_CHECKPOINT;
-                    case Disarm ignored -> DISARM;
-                    case Fork ignored -> FORK;
-                };
-        int bytes = 1 + FieldEncoder.unsignedBytes(quotaBytes) + CommandSizes.estimate(command);
-        FieldEncoder to = AuthCodec.startEntry(caller, bytes);
-        long lastGrant = lastGrantOf(command);
-        to.oneByte(lastGrant == 0 ? version(type) : VERSION_WITH_LAST_GRANT);
-        to.oneByte(type);
-        to.unsigned(quotaBytes);
+        return FieldEncoder.encode(to -> {
+            AuthCodec.writeCaller(caller, to);
+            write(command, quotaBytes, to);
+        });
+    }
+
+    private static void write(Command command, long quotaBytes, FieldEncoder to) {
         switch (command) {
-            case Put put -> put(put, to);
-            case DeleteRange delete -> deleteRange(delete, to);
-            case Txn txn -> txn(txn, 1, to);
-            case Compact compact -> to.signed(compact.revision());
+            case Put put -> put(put, start(PUT, 0, quotaBytes, to));
+            case DeleteRange delete -> deleteRange(delete, start(DELETE_RANGE, 0, quotaBytes, to));
+            case Txn txn -> txn(txn, 1, start(TXN, 0, quotaBytes, to));
+            case Compact compact -> start(COMPACT, 0, quotaBytes, to).signed(compact.revision());
             case LeaseGrant grant -> {
-                to.signed(grant.id());
+                start(LEASE_GRANT, 0, quotaBytes, to).signed(grant.id());
                 to.signed(grant.ttl());
             }
             case LeaseRevoke revoke -> {
-                to.signed(revoke.id());
+                start(LEASE_REVOKE, revoke.lastGrant(), quotaBytes, to).signed(revoke.id());
                 to.signed(revoke.keeper());
+                lastGrant(revoke.lastGrant(), to);
             }
-            case LeaseKeeper keeper -> to.signed(keeper.id());
-            case LeaseCheckpoint checkpoint -> {
-                to.signed(checkpoint.keeper());
-                to.unsigned(checkpoint.leases().size());
-                for (LeaseCheckpoint.Remaining one : checkpoint.leases()) {
+            case LeaseKeeper keeper -> start(LEASE_KEEPER, 0, quotaBytes, to).signed(keeper.id());
+            case LeaseCheckpoint(long keeper, var leases, long lastGrant) -> {
+                start(LEASE_CHECKPOINT, lastGrant, quotaBytes, to).signed(keeper);
+                to.unsigned(leases.size());
+                for (LeaseCheckpoint.Remaining one : leases) {
                     to.signed(one.id());
                     to.signed(one.seconds());
                 }
+                lastGrant(lastGrant, to);
             }
-            case Disarm ignored -> {}
+            case Disarm _ -> start(DISARM, 0, quotaBytes, to);
             case Fork fork -> {
-                to.signed(fork.id());
+                start(FORK, 0, quotaBytes, to).signed(fork.id());
                 to.signed(fork.token());
                 to.oneByte(CAUSES.indexOf(fork.cause()));
                 to.signed(fork.timeMillis());
@@ -165,18 +154,19 @@ public final class Commands {
                 to.unsigned(fork.unconfirmed());
             }
         }
-        if (lastGrant != 0) {
-            to.signed(lastGrant);
-        }
-        return to.bytes();
     }
 
-    private static long lastGrantOf(Command command) {
-        return switch (command) {
-            case LeaseRevoke revoke -> revoke.lastGrant();
-            case LeaseCheckpoint checkpoint -> checkpoint.lastGrant();
-            default -> 0;
-        };
+    private static FieldEncoder start(int type, long lastGrant, long quotaBytes, FieldEncoder to) {
+        to.oneByte(lastGrant == 0 ? version(type) : VERSION_WITH_LAST_GRANT);
+        to.oneByte(type);
+        to.unsigned(quotaBytes);
+        return to;
+    }
+
+    private static void lastGrant(long number, FieldEncoder to) {
+        if (number != 0) {
+            to.signed(number);
+        }
     }
 
     /** Whether a log entry is a put that does not ask for the version that it replaces. */
@@ -254,9 +244,10 @@ public final class Commands {
         if (caller.equals(Caller.ANONYMOUS)) {
             return command;
         }
-        FieldEncoder to = AuthCodec.startEntry(caller, command.size());
-        to.append(command);
-        return to.bytes();
+        return FieldEncoder.encode(to -> {
+            AuthCodec.writeCaller(caller, to);
+            to.append(command);
+        });
     }
 
     private static int version(int type) {
@@ -287,7 +278,9 @@ public final class Commands {
                     "transactions nest deeper than " + RequestValidator.DEPTH_MAX);
         }
         to.unsigned(txn.compares().size());
-        txn.compares().forEach(compare -> compare(compare, to));
+        for (Compare compare : txn.compares()) {
+            compare(compare, to);
+        }
         operations(txn.success(), depth, to);
         operations(txn.failure(), depth, to);
     }
@@ -380,7 +373,7 @@ public final class Commands {
                     default -> throw from.malformed("unknown command type " + type);
                 };
         from.requireEnd();
-        return new DecodedCommand(command, quotaBytes);
+        return new DecodedCommand(command, quotaBytes, bytes.size());
     }
 
     /** Returns the fork in a log entry, which has no caller, or null for any other command. */

@@ -1,15 +1,10 @@
 package io.jangada.database;
 
-import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
-import io.jangada.database.internal.snapshot.StoreSnapshotReader;
-import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Lease;
-import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.node.Image;
-import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
 
@@ -18,20 +13,16 @@ import java.util.function.LongUnaryOperator;
 
 /**
  * A store snapshot with other revisions, as {@code --bump-revision} and {@link RevisionLowering}
- * produce it on restore. It rewrites a source snapshot while streaming: the result is compacted at
- * the new revision, so it holds only the newest version of each live key. Closing it closes the
- * source. Not thread-safe.
+ * produce it on restore. It is compacted at the new revision, so it holds only the newest version
+ * of each live key, and no order of events.
  *
  * <p>Internal to Jangada: public only for its other modules.
  */
-public final class CompactedImage implements Image {
+public final class CompactedImage extends RewrittenImage {
 
-    private final Image source;
-    private final LongUnaryOperator renumber;
-    private final StoreSnapshotWriter writer = new StoreSnapshotWriter();
-    private final StoreSnapshotReader reader;
+    private final long by;
+    private final Function<StoreSnapshotHeader, Histories> newHistories;
     private @Nullable KeyValue newest;
-    private boolean ended;
 
     /**
      * Wraps {@code source}. {@link #next} throws {@link IllegalArgumentException} if the source is
@@ -74,53 +65,16 @@ public final class CompactedImage implements Image {
     }
 
     /**
-     * @param renumber maps the revisions of the store and of its keys, and keeps their order
-     * @param by how much to add to the store's revision after that
+     * @param by how much to add to the store's revision after {@code renumber}
      */
     CompactedImage(
             Image source,
             LongUnaryOperator renumber,
             long by,
             Function<StoreSnapshotHeader, Histories> newHistories) {
-        this.source = source;
-        this.renumber = renumber;
-        // The sink drops the event orders, because the new compact revision has no events.
-        this.reader =
-                new StoreSnapshotReader(
-                        new StoreSnapshotReader.Sink() {
-
-                            @Override
-                            public void auth(AuthStore.State state) {
-                                writer.auth(state);
-                            }
-
-                            @Override
-                            public void header(StoreSnapshotHeader header) {
-                                long raised = raised(renumber.applyAsLong(header.revision()), by);
-                                writer.header(
-                                        new StoreSnapshotHeader(
-                                                raised,
-                                                raised,
-                                                header.full(),
-                                                header.leaseKeeper(),
-                                                header.leaseGrants(),
-                                                header.leases(),
-                                                newHistories.apply(header)));
-                            }
-
-                            @Override
-                            public void lease(Lease lease) {
-                                writer.lease(lease);
-                            }
-
-                            @Override
-                            public void version(KeyValue version) {
-                                if (newest != null && !newest.key().equals(version.key())) {
-                                    writeNewest();
-                                }
-                                newest = version;
-                            }
-                        });
+        super(source, renumber);
+        this.by = by;
+        this.newHistories = newHistories;
     }
 
     /**
@@ -137,38 +91,29 @@ public final class CompactedImage implements Image {
         return revision + by;
     }
 
+    @Override
+    public void header(StoreSnapshotHeader header) {
+        long raised = raised(renumber(header.revision()), by);
+        writeHeader(header, raised, raised, newHistories.apply(header));
+    }
+
+    @Override
+    public void version(KeyValue version) {
+        if (newest != null && !newest.key().equals(version.key())) {
+            writeNewest();
+        }
+        newest = version;
+    }
+
     private void writeNewest() {
         if (newest != null && !newest.isTombstone()) {
-            writer.version(
-                    new KeyValue(
-                            newest.key(),
-                            renumber.applyAsLong(newest.createRevision()),
-                            renumber.applyAsLong(newest.modRevision()),
-                            newest.version(),
-                            newest.value(),
-                            newest.lease()));
+            super.version(newest);
         }
     }
 
     @Override
-    public @Nullable Bytes next() {
-        while (!ended && writer.size() < StoreImage.PIECE_BYTES) {
-            Bytes piece = source.next();
-            if (piece != null) {
-                reader.take(piece);
-                continue;
-            }
-            reader.end();
-            writeNewest();
-            writer.end();
-            ended = true;
-        }
-        Bytes written = writer.drain();
-        return written.isEmpty() ? null : written;
-    }
-
-    @Override
-    public void close() {
-        source.close();
+    void end() {
+        writeNewest();
+        super.end();
     }
 }

@@ -2,8 +2,6 @@ package io.jangada.database;
 
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.DecodedCommand;
-import io.jangada.database.internal.engine.CommandApplier;
-import io.jangada.database.internal.engine.StoreCopy;
 import io.jangada.database.internal.snapshot.StoreRestorer;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
@@ -18,8 +16,6 @@ import io.jangada.node.Loader;
 import io.jangada.node.SpaceEffect;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
-
-import org.jspecify.annotations.Nullable;
 
 /**
  * The key-value store as a replicated state machine: each log entry is one command. The apply
@@ -42,9 +38,6 @@ public sealed class Database implements StateMachine<Result> permits DurableData
 
     private final Authorizer authorizer = new Authorizer(this::auth);
     private final ResultBudget noResult = ResultBudget.none();
-
-    /** Receives the commands that reach the store while it is copied. Apply thread only. */
-    private @Nullable StoreCopy copy;
 
     private static Store emptyStore() {
         Store store = Store.inMemory();
@@ -94,20 +87,12 @@ public sealed class Database implements StateMachine<Result> permits DurableData
         if (denied != null) {
             return denied;
         }
-        if (copy != null) {
-            copy.enqueue(proposed, encoded.size());
-        }
-        return CommandApplier.applyTo(store, proposed, encoded.size(), budget);
+        onAuthorized(proposed);
+        return proposed.applyTo(store, budget);
     }
 
-    /** Null unless the store is being copied. */
-    final @Nullable StoreCopy copy() {
-        return copy;
-    }
-
-    final void forwardCommandsTo(@Nullable StoreCopy target) {
-        copy = target;
-    }
+    /** Called with each authorized command, before the store applies it. */
+    void onAuthorized(DecodedCommand command) {}
 
     /** Replaces the whole state. A reader that sees the new store also sees the new users. */
     final void replace(Store nextStore, AuthStore nextAuth) {
@@ -143,7 +128,7 @@ public sealed class Database implements StateMachine<Result> permits DurableData
     /** Frees a bounded number of compacted versions; returns whether more can be freed. */
     @Override
     public boolean maintain() {
-        return store().collectGarbage(CommandApplier.GC_STEPS_MAX);
+        return store().collectGarbage(DecodedCommand.GC_STEPS_MAX);
     }
 
     /** Takes a snapshot without copying any keys. The thread that reads the snapshot encodes it. */

@@ -1,6 +1,5 @@
 package io.jangada.database;
 
-import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.EngineRestorer;
 import io.jangada.database.internal.engine.MirrorRecords;
@@ -15,12 +14,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DatabaseMirror {
     private final DurableDatabase owner;
-    private final CopyContext context;
     private @Nullable EngineRestorer copy;
 
-    DatabaseMirror(DurableDatabase owner, CopyContext context) {
+    DatabaseMirror(DurableDatabase owner) {
         this.owner = owner;
-        this.context = context;
     }
 
     /** The records of the current engine; null if the database has none yet. Any thread. */
@@ -41,13 +38,10 @@ public final class DatabaseMirror {
     public Loader startCopy() {
         abortCopy();
         copy =
-                new EngineRestorer(
-                        context.directory(),
-                        context.cacheBytes(),
-                        (engine, auth) -> {
-                            copy = null;
-                            owner.switchToMirroredCopy(engine, auth);
-                        });
+                owner.newRestorer((engine, auth) -> {
+                    copy = null;
+                    owner.switchToMirroredCopy(engine, auth);
+                });
         return copy;
     }
 

@@ -1,7 +1,7 @@
 package io.jangada.database;
 
+import io.jangada.database.internal.codec.DecodedCommand;
 import io.jangada.database.internal.engine.CheckpointImage;
-import io.jangada.database.internal.engine.CopyContext;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.EngineRestorer;
 import io.jangada.database.internal.engine.StoreMigrator;
@@ -34,6 +34,7 @@ import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -110,16 +111,9 @@ public final class DurableDatabase extends Database
         this.directory = directory;
         this.cacheBytes = cacheBytes;
         this.migrator = new StoreMigrator(stepBytes);
-        CopyContext copies =
-                new CopyContext(
-                        this::store,
-                        this::forwardCommandsTo,
-                        directory,
-                        cacheBytes,
-                        usableBytes,
-                        stepBytes);
-        this.salvager = new StoreSalvager(copies);
-        this.mirror = new DatabaseMirror(this, copies);
+        this.salvager =
+                new StoreSalvager(this::store, directory, cacheBytes, usableBytes, stepBytes);
+        this.mirror = new DatabaseMirror(this);
     }
 
     /**
@@ -160,21 +154,21 @@ public final class DurableDatabase extends Database
         if (fork != null && RenumberedImage.isNeeded(store(), fork)) {
             return renumber(fork);
         }
-        Result result;
         try {
-            result = super.apply(index, command, budget);
+            return super.apply(index, command, budget);
         } catch (EngineException failure) {
             DatabaseEngine copy = failure.isCorruption() ? salvager.salvageNow() : null;
             if (copy == null) {
                 throw failure;
             }
             switchToCopy(engine, copy);
-            result = super.apply(index, command, budget);
+            return super.apply(index, command, budget);
         }
-        if (copy() != null) {
-            salvager.limitQueue();
-        }
-        return result;
+    }
+
+    @Override
+    void onAuthorized(DecodedCommand command) {
+        salvager.enqueue(command);
     }
 
     /** Copies the store into a new engine, which is rare enough not to need steps. */
@@ -362,9 +356,7 @@ public final class DurableDatabase extends Database
         try {
             return engine.deleteResults(discardedResultsUpTo) || more;
         } catch (EngineException failure) {
-            if (!failure.isCorruption()) {
-                throw failure;
-            }
+            failure.throwUnlessCorruption();
             return more;
         }
     }
@@ -479,17 +471,15 @@ public final class DurableDatabase extends Database
         mirror.abortCopy();
         abortImport();
         restorer =
-                new EngineRestorer(
-                        directory,
-                        cacheBytes,
-                        (engine, auth) -> {
-                            restorer = null;
-                            switchTo(
-                                    engine,
-                                    auth,
-                                    clusterVersion < Database.WRITE_ORDER_CLUSTER_VERSION);
-                        });
+                newRestorer((engine, auth) -> {
+                    restorer = null;
+                    switchTo(engine, auth, clusterVersion < Database.WRITE_ORDER_CLUSTER_VERSION);
+                });
         return restorer;
+    }
+
+    EngineRestorer newRestorer(BiConsumer<DatabaseEngine, AuthStore> onRestored) {
+        return new EngineRestorer(directory, cacheBytes, onRestored);
     }
 
     /** The commit that activates a new engine also makes it durable. */

@@ -1,12 +1,12 @@
 package io.jangada.database;
 
 import io.jangada.database.internal.engine.CheckpointImage;
-import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Bytes;
 

@@ -1,11 +1,11 @@
 package io.jangada.database;
 
-import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.kv.Fork;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
 

@@ -1,68 +1,41 @@
 package io.jangada.database;
 
-import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
-import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
-import io.jangada.kv.EventOrder;
 import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.store.StoreSnapshot;
-import io.jangada.node.Image;
-import io.jangada.raft.Bytes;
-
-import org.jspecify.annotations.Nullable;
+import io.jangada.kv.store.StoreSnapshotHeader;
 
 import java.nio.ByteBuffer;
-import java.util.Iterator;
 import java.util.zip.CRC32C;
 
 /**
- * A snapshot of the store with its users and roles, encoded on demand so that only one piece is in
- * memory at a time. Equal stores give equal bytes. One thread at a time may read it, and must close
- * it to release the versions that it pins.
+ * A snapshot of the store with its users and roles. Equal stores give equal bytes. One thread at a
+ * time may read it, and must close it to release the versions that it pins.
  */
-public final class StoreImage implements Image {
-
-    /** A piece is returned as soon as it has this many bytes. */
-    static final int PIECE_BYTES = 1 << 19;
-
-    /** A longer piece, which only a very large value produces, is split. */
-    static final int PIECE_BYTES_MAX = 1 << 20;
+public final class StoreImage extends EncodedImage {
 
     /** The size of the numeric fields of a version in the input of {@link #hash}. */
     private static final int HASHED_NUMBER_BYTES = 4 * Long.BYTES + Integer.BYTES;
 
     private final StoreSnapshot store;
-    private final AuthStore.State auth;
-    private final StoreSnapshotWriter writer = new StoreSnapshotWriter();
-    private final Iterator<Lease> leases;
-    private final boolean withEventOrders;
-    private final boolean full;
-    private boolean headerWritten;
-    private boolean ended;
-
-    /** The bytes encoded last, and how many of them were returned. */
-    private Bytes written = Bytes.EMPTY;
-
-    private int returnedBytes;
 
     StoreImage(StoreSnapshot store, AuthStore.State auth, boolean withEventOrders) {
-        this(store, auth, withEventOrders, store.isFull());
+        this(store, auth, withEventOrders, store.header());
     }
 
     private StoreImage(
-            StoreSnapshot store, AuthStore.State auth, boolean withEventOrders, boolean full) {
-        this.withEventOrders = withEventOrders;
-        this.full = full;
+            StoreSnapshot store,
+            AuthStore.State auth,
+            boolean withEventOrders,
+            StoreSnapshotHeader header) {
+        super(new State(header, auth, store.leases()), store, withEventOrders);
         this.store = store;
-        this.auth = auth;
-        this.leases = store.leases().iterator();
     }
 
     /** Returns a new reader of the same snapshot, from its start. Closing either closes both. */
     public StoreImage reopen() {
-        return new StoreImage(store.reopen(), auth, withEventOrders);
+        return new StoreImage(store.reopen(), auth(), withEventOrders);
     }
 
     /**
@@ -70,7 +43,7 @@ public final class StoreImage implements Image {
      * from disk. The contents of the pieces are unspecified.
      */
     public StoreImage reopenForMeasuring() {
-        return new StoreImage(store.reopenForMeasuring(), auth, withEventOrders);
+        return new StoreImage(store.reopenForMeasuring(), auth(), withEventOrders);
     }
 
     /**
@@ -78,7 +51,17 @@ public final class StoreImage implements Image {
      * order of the events within a revision, for which no member should stop serving.
      */
     public StoreImage reopenForComparing() {
-        return new StoreImage(store.reopen(), auth, false, false);
+        StoreSnapshotHeader of = store.header();
+        var header =
+                new StoreSnapshotHeader(
+                        of.revision(),
+                        of.compactRevision(),
+                        false,
+                        of.leaseKeeper(),
+                        of.leaseGrants(),
+                        of.leases(),
+                        of.histories());
+        return new StoreImage(store.reopen(), auth(), false, header);
     }
 
     /** The store's revision when the snapshot was taken. */
@@ -93,7 +76,7 @@ public final class StoreImage implements Image {
 
     /** The store's histories when the snapshot was taken. */
     public Histories histories() {
-        return store.histories();
+        return store.header().histories();
     }
 
     /**
@@ -106,12 +89,7 @@ public final class StoreImage implements Image {
 
     /** The users and roles when the snapshot was taken, which the caller must not modify. */
     public AuthStore.State auth() {
-        return auth;
-    }
-
-    /** The number of live keys; valid once {@link #next} has returned the last piece. */
-    public long keys() {
-        return writer.keys();
+        return state.auth();
     }
 
     /**
@@ -139,64 +117,5 @@ public final class StoreImage implements Image {
             }
         }
         return (int) sum.getValue();
-    }
-
-    @Override
-    public @Nullable Bytes next() {
-        if (returnedBytes == written.size()) {
-            written = encodeMore();
-            returnedBytes = 0;
-        }
-        if (written.isEmpty()) {
-            return null;
-        }
-        int end = Math.min(written.size(), returnedBytes + PIECE_BYTES_MAX);
-        Bytes piece = written.slice(returnedBytes, end);
-        returnedBytes = end;
-        return piece;
-    }
-
-    private Bytes encodeMore() {
-        while (withEventOrders && !headerWritten) {
-            EventOrder order = store.nextEventOrder();
-            if (order == null) {
-                break;
-            }
-            writer.eventOrder(order);
-            if (writer.size() >= PIECE_BYTES) {
-                return writer.drain();
-            }
-        }
-        if (!headerWritten) {
-            headerWritten = true;
-            writer.auth(auth);
-            writer.header(
-                    new StoreSnapshotHeader(
-                            store.revision(),
-                            store.compactRevision(),
-                            full,
-                            store.leaseKeeper(),
-                            store.leaseGrants(),
-                            store.leases().size(),
-                            store.histories()));
-        }
-        while (leases.hasNext() && writer.size() < PIECE_BYTES) {
-            writer.lease(leases.next());
-        }
-        while (!ended && writer.size() < PIECE_BYTES) {
-            KeyValue version = store.next();
-            if (version == null) {
-                writer.end();
-                ended = true;
-            } else {
-                writer.version(version);
-            }
-        }
-        return writer.drain();
-    }
-
-    @Override
-    public void close() {
-        store.close();
     }
 }

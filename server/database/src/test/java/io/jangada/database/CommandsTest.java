@@ -37,7 +37,9 @@ class CommandsTest {
             long quota = samples.number() >>> 1;
             assertThat(Commands.decode(Commands.encode(command, quota)))
                     .as("seed %d", seed)
-                    .isEqualTo(new DecodedCommand(command, quota));
+                    .isEqualTo(
+                            new DecodedCommand(
+                                    command, quota, Commands.encode(command, quota).size()));
         }
     }
 
@@ -239,6 +241,8 @@ class CommandsTest {
     private static void assertGolden(String hex, long quota, Command command) {
         String actual = HexFormat.of().formatHex(Commands.encode(command, quota).toArray());
         assertThat(actual).isEqualTo(hex.replace(" ", ""));
-        assertThat(decode(hex)).isEqualTo(new DecodedCommand(command, quota));
+        assertThat(decode(hex))
+                .isEqualTo(
+                        new DecodedCommand(command, quota, Commands.encode(command, quota).size()));
     }
 }

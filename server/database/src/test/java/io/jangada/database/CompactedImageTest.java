@@ -3,6 +3,7 @@ package io.jangada.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
@@ -233,7 +234,8 @@ class CompactedImageTest {
         assertThat(pieces).hasSizeGreaterThan(1);
         assertThat(pieces)
                 .allSatisfy(piece ->
-                        assertThat(piece.size()).isLessThan(2 * StoreImage.PIECE_BYTES_MAX));
+                        assertThat(piece.size())
+                                .isLessThan(2 * StoreSnapshotWriter.PIECE_BYTES_MAX));
         assertThat(
                         all(loaded(CompactedImage.bumped(database.snapshot(), 1, 7)).store(), 0)
                                 .toString())

@@ -10,6 +10,7 @@ import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Event;
 import io.jangada.kv.EventOrder;
+import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
@@ -19,6 +20,7 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.kv.watch.Watcher;
 import io.jangada.kv.watch.Watches;
 import io.jangada.node.Image;
@@ -250,10 +252,9 @@ class EventOrderTest {
 
     /** Restores a store whose revision 2 wrote key a twice and key b once. */
     private static void assemble(long compactRevision, EventOrder... orders) {
-        StoreBuilder builder =
-                new StoreBuilder(
-                        new MemoryEngineDirectory().create(), 0, 2, compactRevision, false);
+        StoreBuilder builder = new StoreBuilder(new MemoryEngineDirectory().create(), 0);
         List.of(orders).forEach(builder::add);
+        builder.start(new StoreSnapshotHeader(2, compactRevision, false, 0, 0, 0, Histories.NONE));
         builder.add(new KeyValue(Key.of("a"), 2, 2, 1, Value.EMPTY, 0));
         builder.add(new KeyValue(Key.of("a"), 2, 2, 2, Value.EMPTY, 0));
         builder.add(new KeyValue(Key.of("b"), 2, 2, 1, Value.EMPTY, 0));

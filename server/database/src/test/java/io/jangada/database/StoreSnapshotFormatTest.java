@@ -3,6 +3,7 @@ package io.jangada.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
@@ -148,8 +149,8 @@ class StoreSnapshotFormatTest {
 
     @Test
     void commandsDoNotAffectSnapshotInProgress() {
-        apply(put("a", "1".repeat(StoreImage.PIECE_BYTES)));
-        apply(put("b", "1".repeat(StoreImage.PIECE_BYTES)));
+        apply(put("a", "1".repeat(StoreSnapshotWriter.PIECE_BYTES)));
+        apply(put("b", "1".repeat(StoreSnapshotWriter.PIECE_BYTES)));
         Bytes whole = bytes(database);
         try (Image image = database.snapshot()) {
             Bytes first = next(image);

@@ -1,13 +1,10 @@
 package io.jangada.kv;
 
-import io.jangada.kv.EventOrders.PlacedRun;
-
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * The order of the events of one revision, where it is not key order. A snapshot lists versions by
@@ -23,6 +20,9 @@ public record EventOrder(long revision, List<Run> runs) {
 
     /** {@code length} successive events, whose ranks count up from {@code firstRank}. */
     public record Run(int firstRank, int length) {}
+
+    /** A run, and the position of its first event. */
+    public record PlacedRun(long position, int firstRank, int length) {}
 
     /** Derives an order from the positions of a revision's events, which arrive in key order. */
     public static final class Builder {
@@ -69,17 +69,17 @@ public record EventOrder(long revision, List<Run> runs) {
      */
     public EventOrder {
         long nextRank = 0;
-        for (PlacedRun run : EventOrders.inKeyOrder(runs)) {
+        for (PlacedRun run : inKeyOrder(runs)) {
             if (run.firstRank() != nextRank
                     || run.length() <= 0
                     || nextRank + run.length() > Integer.MAX_VALUE) {
-                throw EventOrders.invalid(revision, "is not a permutation");
+                throw invalid(revision, "is not a permutation");
             }
             nextRank += run.length();
         }
         runs = join(runs);
         if (runs.size() < 2) {
-            throw EventOrders.invalid(revision, "is key order, which is never recorded");
+            throw invalid(revision, "is key order, which is never recorded");
         }
     }
 
@@ -90,28 +90,6 @@ public record EventOrder(long revision, List<Run> runs) {
      */
     public static EventOrder ofRanks(long revision, List<Integer> ranks) {
         return new EventOrder(revision, ranks.stream().map(rank -> new Run(rank, 1)).toList());
-    }
-
-    /** Returns the order of {@code events}, which share one revision; null if it is key order. */
-    public static @Nullable EventOrder of(List<KeyValue> events) {
-        if (isKeyOrder(events)) {
-            return null;
-        }
-        Builder order = new Builder();
-        IntStream.range(0, events.size())
-                .boxed()
-                .sorted(Comparator.comparing(position -> events.get(position).key()))
-                .forEachOrdered(position -> order.add(position));
-        return order.build(events.getFirst().modRevision());
-    }
-
-    private static boolean isKeyOrder(List<KeyValue> events) {
-        for (int i = 1; i < events.size(); i++) {
-            if (events.get(i - 1).key().compareTo(events.get(i).key()) > 0) {
-                return false;
-            }
-        }
-        return true;
     }
 
     private static List<Run> join(List<Run> runs) {
@@ -131,5 +109,21 @@ public record EventOrder(long revision, List<Run> runs) {
     /** The number of events. */
     public int size() {
         return runs.stream().mapToInt(Run::length).sum();
+    }
+
+    /** The runs with their positions, ordered by rank. */
+    public static List<PlacedRun> inKeyOrder(List<Run> runs) {
+        List<PlacedRun> placed = new ArrayList<>(runs.size());
+        long position = 0;
+        for (Run run : runs) {
+            placed.add(new PlacedRun(position, run.firstRank(), run.length()));
+            position += run.length();
+        }
+        placed.sort(Comparator.comparingInt(PlacedRun::firstRank));
+        return placed;
+    }
+
+    public static IllegalArgumentException invalid(long revision, String what) {
+        return new IllegalArgumentException("the event order of revision " + revision + " " + what);
     }
 }

@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.kv.engine.MemoryEngineDirectory;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
 import io.jangada.testing.Sampling;
 
 import org.junit.jupiter.api.Tag;
@@ -213,14 +212,7 @@ final class CountedIndexModelTest {
                 case 1 -> {
                     SnapshotContents contents = SnapshotContents.of(store);
                     engine = new ObservedEngine();
-                    store =
-                            contents.restore(all ->
-                                    new StoreBuilder(
-                                            engine,
-                                            cacheBytes,
-                                            all.revision(),
-                                            all.compactRevision(),
-                                            all.full()));
+                    store = contents.restore(engine, cacheBytes);
                 }
                 case 2, 3, 4, 5 -> store.apply(new Compact(readableRevision()), QUOTA);
                 default -> {

@@ -191,11 +191,11 @@ final class EngineStoreTest {
         SnapshotContents contents = SnapshotContents.of(store);
         ObservedEngine target = new ObservedEngine();
 
-        contents.restore(all -> new StoreBuilder(target, CACHE_BYTES, all.revision(), -1, false));
+        contents.restore(target, CACHE_BYTES);
 
         assertThat(target.largestBatchBytes).isLessThan(CACHE_BYTES / 4);
         assertThat(SnapshotContents.of(Store.open(target, 0))).isEqualTo(contents);
-        assertThatThrownBy(() -> new StoreBuilder(target, 0, 1, -1, false))
+        assertThatThrownBy(() -> new StoreBuilder(target, 0))
                 .hasMessage("the engine holds a store already");
     }
 

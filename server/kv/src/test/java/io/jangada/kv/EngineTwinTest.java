@@ -18,7 +18,6 @@ import io.jangada.kv.internal.view.EventCursor;
 import io.jangada.kv.store.Pin;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.testing.Sampling;
 
@@ -213,14 +212,7 @@ final class EngineTwinTest {
             log.clear();
             twin = base.restoreInMemory();
             engine = directory.create();
-            disk =
-                    ofTwin.restore(all ->
-                            new StoreBuilder(
-                                    engine,
-                                    cacheBytes,
-                                    all.revision(),
-                                    all.compactRevision(),
-                                    all.full()));
+            disk = ofTwin.restore(engine, cacheBytes);
             directory.activate(engine);
             same(SnapshotContents.of(disk), base, "snapshot after a restore");
         }

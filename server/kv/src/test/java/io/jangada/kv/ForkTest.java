@@ -11,6 +11,7 @@ import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.kv.watch.Watcher;
 import io.jangada.kv.watch.Watches;
 
@@ -94,14 +95,16 @@ class ForkTest {
 
     private static Store restore(Store original, Histories histories) {
         try (StoreSnapshot snapshot = original.snapshot()) {
-            StoreBuilder builder =
-                    new StoreBuilder(
-                            new MemoryEngineDirectory().create(),
-                            1 << 20,
+            StoreBuilder builder = new StoreBuilder(new MemoryEngineDirectory().create(), 1 << 20);
+            builder.start(
+                    new StoreSnapshotHeader(
                             snapshot.revision(),
                             snapshot.compactRevision(),
-                            false);
-            builder.histories(histories);
+                            false,
+                            0,
+                            0,
+                            0,
+                            histories));
             for (KeyValue version = snapshot.next(); version != null; version = snapshot.next()) {
                 builder.add(version);
             }

@@ -3,18 +3,21 @@ package io.jangada.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.kv.engine.MemoryEngineDirectory;
+import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.store.StoreSnapshotHeader;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Everything that a snapshot yields, as a value. */
@@ -37,10 +40,16 @@ record SnapshotContents(
 
     static SnapshotContents of(StoreSnapshot snapshot) {
         StoreSnapshot image = snapshot.reopen();
-        List<List<KeyValue>> revisions = new ArrayList<>();
-        for (var next = image.nextRevision(); !next.isEmpty(); next = image.nextRevision()) {
-            revisions.add(List.copyOf(next));
-        }
+        List<List<KeyValue>> revisions =
+                List.copyOf(
+                        all(image::nextByRevision).stream()
+                                .filter(event -> event.modRevision() >= image.compactRevision())
+                                .collect(
+                                        Collectors.groupingBy(
+                                                KeyValue::modRevision,
+                                                LinkedHashMap::new,
+                                                Collectors.toList()))
+                                .values());
         List<EventOrder> orders = new ArrayList<>();
         StoreSnapshot again = snapshot.reopen();
         for (var order = again.nextEventOrder(); order != null; order = again.nextEventOrder()) {
@@ -48,16 +57,26 @@ record SnapshotContents(
         }
         List<KeyValue> versions = StoreSnapshotTest.remainingVersions(image);
         checkOtherWalks(snapshot, versions, revisions);
+        assertThat(
+                        revisions.stream()
+                                .filter(SnapshotContents::isReordered)
+                                .map(events -> events.getFirst().modRevision())
+                                .toList())
+                .isEqualTo(orders.stream().map(EventOrder::revision).toList());
         return new SnapshotContents(
                 image.revision(),
                 image.compactRevision(),
-                image.isFull(),
-                image.leaseKeeper(),
-                image.leaseGrants(),
+                image.header().full(),
+                image.header().leaseKeeper(),
+                image.header().leaseGrants(),
                 image.leases(),
                 versions,
                 revisions,
                 orders);
+    }
+
+    private static boolean isReordered(List<KeyValue> events) {
+        return !events.equals(events.stream().sorted(Comparator.comparing(KeyValue::key)).toList());
     }
 
     /** The walk by revision and the walks for measuring follow from the others. */
@@ -67,6 +86,8 @@ record SnapshotContents(
         byRevision.removeIf(version -> version.modRevision() >= snapshot.compactRevision());
         byRevision.sort(Comparator.comparingLong(KeyValue::modRevision));
         revisions.forEach(byRevision::addAll);
+        assertThat(byRevision.stream().sorted(Comparator.comparing(KeyValue::key)).toList())
+                .isEqualTo(versions);
         assertThat(all(snapshot.reopen()::nextByRevision)).isEqualTo(byRevision);
         StoreSnapshot measured = snapshot.reopenForMeasuring();
         assertThat(sizes(all(measured::nextByRevision))).isEqualTo(sizes(byRevision));
@@ -83,10 +104,18 @@ record SnapshotContents(
                 .toList();
     }
 
-    Store restore(Function<SnapshotContents, StoreBuilder> start) {
-        StoreBuilder builder = start.apply(this);
-        builder.leaseKeeper(leaseKeeper);
-        builder.leaseGrants(leaseGrants);
+    Store restore(StorageEngine engine, long cacheBytes) {
+        StoreBuilder builder =
+                new StoreBuilder(engine, cacheBytes)
+                        .start(
+                                new StoreSnapshotHeader(
+                                        revision,
+                                        compactRevision,
+                                        full,
+                                        leaseKeeper,
+                                        leaseGrants,
+                                        leases.size(),
+                                        Histories.NONE));
         orders.forEach(builder::add);
         leases.forEach(builder::add);
         versions.forEach(builder::add);
@@ -94,12 +123,6 @@ record SnapshotContents(
     }
 
     Store restoreInMemory() {
-        return restore(_ ->
-                new StoreBuilder(
-                        new MemoryEngineDirectory().create(),
-                        Store.MEMORY_CACHE_BYTES,
-                        revision,
-                        compactRevision,
-                        full));
+        return restore(new MemoryEngineDirectory().create(), Store.MEMORY_CACHE_BYTES);
     }
 }

@@ -3,19 +3,28 @@ package io.jangada.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.jangada.kv.engine.StorageEngine;
+import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshotHeader;
 
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** Tests that restoring rejects snapshot contents that no store could have produced. */
 class StoreBuilderTest {
 
     private StoreBuilder start(long revision, long compacted) {
-        return new StoreBuilder(new ObservedEngine(), 1 << 20, revision, compacted, false);
+        return new StoreBuilder(new ObservedEngine(), 1 << 20).start(header(revision, compacted));
+    }
+
+    private static StoreSnapshotHeader header(long revision, long compacted) {
+        return new StoreSnapshotHeader(revision, compacted, false, 0, 1, 0, Histories.NONE);
     }
 
     private void commitAndCollectGarbage(Store store) {
@@ -138,6 +147,36 @@ class StoreBuilderTest {
         assertOrderRejected("swaps two versions of one key", 2, 1, 0, 2);
     }
 
+    /** A snapshot has them first, and there may be one for each revision. */
+    @Test
+    void ordersBeforeTheHeaderWaitInTheEngineAndLeaveNothingBehind() {
+        ObservedEngine engine = new ObservedEngine();
+        StoreBuilder builder = new StoreBuilder(engine, 1 << 16);
+        List<EventOrder> orders =
+                LongStream.range(2, 2_500)
+                        .mapToObj(revision -> EventOrder.ofRanks(revision, List.of(1, 0)))
+                        .toList();
+        orders.forEach(builder::add);
+        assertThat(metadataRecords(engine)).isGreaterThan(2_000);
+
+        builder.start(header(2_499, -1));
+        for (String key : List.of("a", "b")) {
+            orders.forEach(
+                    order -> builder.add(live(key, 2, order.revision(), order.revision() - 1)));
+        }
+
+        assertThat(SnapshotContents.of(builder.end()).orders()).isEqualTo(orders);
+        assertThat(metadataRecords(engine))
+                .as("those of the commit and the collector")
+                .isEqualTo(2);
+    }
+
+    private static int metadataRecords(StorageEngine engine) {
+        List<byte[]> keys = new ArrayList<>();
+        engine.scan(Table.METADATA, new byte[0], null, (key, _) -> keys.add(key));
+        return keys.size();
+    }
+
     private void assertOrderRejected(String why, long revision, Integer... ranks) {
         StoreBuilder builder = start(2, -1);
         List.of(live("a", 2, 2, 1), live("a", 2, 2, 2), live("b", 2, 2, 1)).forEach(builder::add);
@@ -165,7 +204,6 @@ class StoreBuilderTest {
 
     private void assertLeasesRejected(String why, Lease... leases) {
         StoreBuilder builder = start(1, -1);
-        builder.leaseGrants(1);
         assertThatThrownBy(() -> List.of(leases).forEach(builder::add))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(why);

@@ -99,12 +99,8 @@ public final class StoreFixtures {
 
     /** Starts a restore of the snapshot into a new engine in memory. */
     static StoreBuilder builderOf(StoreSnapshot snapshot) {
-        return new StoreBuilder(
-                new MemoryEngineDirectory().create(),
-                Store.MEMORY_CACHE_BYTES,
-                snapshot.revision(),
-                snapshot.compactRevision(),
-                snapshot.isFull());
+        return new StoreBuilder(new MemoryEngineDirectory().create(), Store.MEMORY_CACHE_BYTES)
+                .start(snapshot.header());
     }
 
     /** Does what the raise to cluster version 2 does to the events so far. */

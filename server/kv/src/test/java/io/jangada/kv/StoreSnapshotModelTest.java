@@ -85,9 +85,12 @@ class StoreSnapshotModelTest {
         private Store restoreWhileCommandsContinue() {
             try (StoreSnapshot snapshot = store.snapshot();
                     StoreSnapshot same = twin.snapshot()) {
-                assertSame(snapshot.isFull(), same.isFull(), "full");
+                assertSame(snapshot.header().full(), same.header().full(), "full");
                 assertSame(snapshot.leases(), same.leases(), "leases");
-                assertSame(snapshot.leaseKeeper(), same.leaseKeeper(), "lease keeper");
+                assertSame(
+                        snapshot.header().leaseKeeper(),
+                        same.header().leaseKeeper(),
+                        "lease keeper");
                 List<KeyValue> versions = new ArrayList<>();
                 KeyValue next = snapshot.next();
                 while (next != null) {
@@ -101,8 +104,6 @@ class StoreSnapshotModelTest {
                 }
                 assertSame(versions, StoreSnapshotTest.remainingVersions(same), "snapshot");
                 StoreBuilder builder = StoreFixtures.builderOf(snapshot);
-                builder.leaseKeeper(snapshot.leaseKeeper());
-                builder.leaseGrants(snapshot.leaseGrants());
                 snapshot.leases().forEach(builder::add);
                 versions.forEach(builder::add);
                 return builder.end();

@@ -22,7 +22,6 @@ import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 import io.jangada.kv.store.Store;
-import io.jangada.kv.store.StoreBuilder;
 import io.jangada.kv.watch.EventCollector;
 import io.jangada.kv.watch.StoredEvents;
 import io.jangada.kv.watch.Watcher;
@@ -294,14 +293,7 @@ final class WatchesOnEngineTest {
     }
 
     private Store copyToEngine(Store from) {
-        return SnapshotContents.of(from)
-                .restore(image ->
-                        new StoreBuilder(
-                                newEngine(),
-                                0,
-                                image.revision(),
-                                image.compactRevision(),
-                                image.full()));
+        return SnapshotContents.of(from).restore(newEngine(), 0);
     }
 
     /**

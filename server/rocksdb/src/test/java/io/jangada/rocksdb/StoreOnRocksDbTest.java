@@ -171,10 +171,8 @@ final class StoreOnRocksDbTest {
             for (KeyValue version = snapshot.next(); version != null; version = snapshot.next()) {
                 all.add(version);
             }
-            for (var events = snapshot.nextRevision();
-                    !events.isEmpty();
-                    events = snapshot.nextRevision()) {
-                all.add(List.copyOf(events));
+            for (KeyValue event; (event = snapshot.nextByRevision()) != null; ) {
+                all.add(event);
             }
         }
         return all;
@@ -182,14 +180,7 @@ final class StoreOnRocksDbTest {
 
     private Store restore(Store source, long cacheBytes) {
         try (StoreSnapshot snapshot = source.snapshot()) {
-            StoreBuilder builder =
-                    new StoreBuilder(
-                            engine,
-                            cacheBytes,
-                            snapshot.revision(),
-                            snapshot.compactRevision(),
-                            false);
-            builder.leaseGrants(snapshot.leaseGrants());
+            StoreBuilder builder = new StoreBuilder(engine, cacheBytes).start(snapshot.header());
             for (EventOrder order = snapshot.nextEventOrder();
                     order != null;
                     order = snapshot.nextEventOrder()) {

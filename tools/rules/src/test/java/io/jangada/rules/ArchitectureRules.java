@@ -150,8 +150,7 @@ final class ArchitectureRules {
 
     /**
      * The classes of exported packages that delegate to internal packages, or use one that does.
-     * The manual fixes their package, which also holds the values and ports that those internal
-     * packages use.
+     * Their package also holds the values and ports that those internal packages use.
      */
     static final Set<String> FACADES =
             Set.of(
@@ -179,6 +178,11 @@ final class ArchitectureRules {
                     "io.jangada.embedded.SimulatedHosts",
                     "io.jangada.embedded.StopVerdict",
                     "io.jangada.embedded.TestWaits",
+                    "io.jangada.kv.store.KeyTree",
+                    "io.jangada.kv.store.Pin",
+                    "io.jangada.kv.store.Store",
+                    "io.jangada.kv.store.StoreBuilder",
+                    "io.jangada.kv.store.StoreSnapshot",
                     "io.jangada.node.LocalNetwork",
                     "io.jangada.node.Seed",
                     "io.jangada.node.storage.FileDisk",

@@ -6,11 +6,12 @@ import io.jangada.api.etcdserverpb.AlarmMember;
 import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.backup.bbolt.BboltReader;
 import io.jangada.backup.bbolt.BboltReader.Entry;
-import io.jangada.database.ImportedImage;
+import io.jangada.database.EncodedImage;
 import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.Lease;
 import io.jangada.kv.RequestValidator;
+import io.jangada.kv.store.StoreSnapshotHeader;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -171,19 +172,18 @@ final class EtcdContents implements AutoCloseable {
         leases.put(id, lease);
     }
 
-    ImportedImage.State state() {
+    EncodedImage.State state() {
         List<Lease> granted = new ArrayList<>();
         leases.forEach((id, lease) -> {
             long ttl = Math.clamp(lease.getTTL(), 1, RequestValidator.TTL_MAX);
             granted.add(new Lease(id, granted.size() + 1, ttl, remainingSeconds(lease, ttl)));
         });
-        return new ImportedImage.State(
-                keys.revision(),
-                compactRevision,
-                hasAlarm(AlarmType.NOSPACE),
-                auth.state(),
-                granted,
-                histories);
+        boolean full = hasAlarm(AlarmType.NOSPACE);
+        int count = granted.size();
+        var header =
+                new StoreSnapshotHeader(
+                        keys.revision(), compactRevision, full, 0, count, count, histories);
+        return new EncodedImage.State(header, auth.state(), granted);
     }
 
     private long remainingSeconds(io.jangada.api.internal.leasepb.Lease lease, long ttl) {

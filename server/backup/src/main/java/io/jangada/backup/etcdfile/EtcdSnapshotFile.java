@@ -8,8 +8,8 @@ import io.jangada.backup.RestoreSource;
 import io.jangada.backup.SnapshotStatus;
 import io.jangada.backup.bbolt.BboltReader;
 import io.jangada.backup.bbolt.DamagedFileException;
+import io.jangada.database.EncodedImage;
 import io.jangada.database.ForkRequest;
-import io.jangada.database.ImportedImage;
 import io.jangada.database.StoreSize;
 import io.jangada.embedded.internal.backup.Sha256;
 import io.jangada.kv.Histories;
@@ -57,7 +57,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
     private final boolean hasCorruptMetaPage;
     private final String sha256;
     private final EtcdContents contents;
-    private final ImportedImage.State state;
+    private final EncodedImage.State state;
 
     private EtcdSnapshotFile(
             Path file,
@@ -237,7 +237,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
 
     @Override
     public long revision() {
-        return state.revision();
+        return state.header().revision();
     }
 
     @Override
@@ -257,7 +257,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
 
     @Override
     public Histories histories() {
-        return state.histories();
+        return state.header().histories();
     }
 
     /** Whether etcd has written or used the file. */
@@ -266,7 +266,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
     }
 
     /** The store apart from its keys. */
-    public ImportedImage.State state() {
+    public EncodedImage.State state() {
         return state;
     }
 
@@ -324,7 +324,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
                     "etcd had raised the CORRUPT alarm, which is not carried over: its members held"
                             + " different data, so check that this file is from a sound member");
         }
-        if (state.full()) {
+        if (state.header().full()) {
             warnings.add(
                     "etcd had raised the NOSPACE alarm; it stays raised until the store is below"
                             + " 90% of the quota");
@@ -340,7 +340,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
 
     @Override
     public Image openSnapshot(LongConsumer onProgress) throws IOException {
-        return new ImportedImage(state, new EtcdVersionReader(file, contents, onProgress));
+        return new EncodedImage(state, new EtcdVersionReader(file, contents, onProgress), true);
     }
 
     @Override

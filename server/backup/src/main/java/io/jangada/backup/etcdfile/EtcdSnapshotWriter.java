@@ -74,11 +74,14 @@ public final class EtcdSnapshotWriter {
                                 bucket(
                                         EtcdSchema.META_BUCKET,
                                         compaction(store.compactRevision()))));
-        if (store.histories().current() != null) {
+        if (store.header().histories().current() != null) {
             buckets.add(
                     bucket(
                             EtcdSchema.JANGADA_BUCKET,
-                            List.of(entry(EtcdSchema.HISTORIES, store.histories().encode()))));
+                            List.of(
+                                    entry(
+                                            EtcdSchema.HISTORIES,
+                                            store.header().histories().encode()))));
             buckets.sort(Comparator.comparing(Bucket::name));
         }
         return new BboltWriter(buckets, onRecord);

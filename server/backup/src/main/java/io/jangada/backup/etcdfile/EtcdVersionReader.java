@@ -1,10 +1,10 @@
 package io.jangada.backup.etcdfile;
 
 import io.jangada.backup.bbolt.BboltReader;
-import io.jangada.database.ImportedImage;
 import io.jangada.kv.EventOrder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Value;
+import io.jangada.kv.store.VersionSource;
 
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.function.LongConsumer;
 
 /** Reads the versions that an {@link EtcdKeyIndex} points to, one at a time and in key order. */
-final class EtcdVersionReader implements ImportedImage.Versions {
+final class EtcdVersionReader implements VersionSource {
     private final BboltReader reader;
     private final EtcdContents contents;
     private final LongConsumer onProgress;

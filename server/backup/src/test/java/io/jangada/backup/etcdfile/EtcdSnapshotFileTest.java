@@ -37,6 +37,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Rare and invalid states of etcd's database. {@code EtcdMigrationTest} has the usual ones. */
 final class EtcdSnapshotFileTest {
@@ -76,7 +78,15 @@ final class EtcdSnapshotFileTest {
 
     private static List<String> keysOfFirstEvents(Store store) {
         try (StoreSnapshot image = store.snapshot()) {
-            return image.nextRevision().stream().map(kv -> kv.key().toString()).toList();
+            List<KeyValue> events =
+                    Stream.generate(image::nextByRevision)
+                            .takeWhile(Objects::nonNull)
+                            .filter(kv -> kv.modRevision() >= image.compactRevision())
+                            .toList();
+            return events.stream()
+                    .filter(kv -> kv.modRevision() == events.getFirst().modRevision())
+                    .map(kv -> kv.key().toString())
+                    .toList();
         }
     }
 

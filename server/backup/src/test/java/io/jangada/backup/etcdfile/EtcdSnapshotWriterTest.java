@@ -230,13 +230,13 @@ final class EtcdSnapshotWriterTest {
 
     @Test
     void alarmComesBack() throws IOException {
-        assertThat(read(write()).state().full()).isFalse();
+        assertThat(read(write()).state().header().full()).isFalse();
         try (StoreImage snapshot = database.snapshot()) {
             Path file =
                     write(
                             EtcdSnapshotWriter.database(
                                     snapshot.contents(), snapshot.auth(), 9, () -> {}));
-            assertThat(read(file).state().full()).isTrue();
+            assertThat(read(file).state().header().full()).isTrue();
         }
     }
 }

@@ -2,7 +2,7 @@ package io.jangada.cli.tool;
 
 import io.jangada.api.internal.ByteSize;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile;
-import io.jangada.database.ImportedImage;
+import io.jangada.database.EncodedImage;
 import io.jangada.server.datadir.ServerRestore;
 
 import java.util.ArrayList;
@@ -21,12 +21,12 @@ record RestoreReport(ServerRestore restore) {
         return List.of();
     }
 
-    private String summary(ImportedImage.State state) {
+    private String summary(EncodedImage.State state) {
         return "History: %s; leases: %d; users: %d; roles: %d; authentication: %s; store size: %s"
                 .formatted(
                         !restore.keepsPast()
                                 ? "none"
-                                : "from revision " + Math.max(1, state.compactRevision()),
+                                : "from revision " + Math.max(1, state.header().compactRevision()),
                         state.leases().size(),
                         state.auth().users().size(),
                         state.auth().permissions().size(),

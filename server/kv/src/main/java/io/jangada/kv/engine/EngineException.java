@@ -47,4 +47,11 @@ public final class EngineException extends RuntimeException {
     public boolean isReopenRequired() {
         return kind == Kind.REOPEN_REQUIRED;
     }
+
+    /** Throws this exception, unless the engine keeps working after it, as after a corruption. */
+    public void throwUnlessCorruption() {
+        if (!isCorruption()) {
+            throw this;
+        }
+    }
 }

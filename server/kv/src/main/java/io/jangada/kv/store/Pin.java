@@ -33,7 +33,7 @@ public final class Pin implements AutoCloseable {
      * @throws IllegalStateException if the pin is closed
      */
     public Result.RangeResult range(Range range) {
-        return history.view(pin).range(range, revision(), ResultBudget.unlimited().meter);
+        return history.view(pin).range(range, revision(), ResultBudget.unlimited());
     }
 
     /**

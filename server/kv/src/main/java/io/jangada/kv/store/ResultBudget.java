@@ -1,9 +1,20 @@
 package io.jangada.kv.store;
 
-import io.jangada.kv.internal.disk.StoredPairs;
-import io.jangada.kv.internal.mvcc.ResultMeter;
+import static java.util.Objects.requireNonNull;
 
+import io.jangada.kv.KeyVersion;
+import io.jangada.kv.Result;
+import io.jangada.kv.engine.EngineException;
+import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
+
+import org.jspecify.annotations.Nullable;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * Limits the result of one request. A budget never changes what a command does to the store, or
@@ -19,14 +30,50 @@ import java.util.function.LongPredicate;
 public final class ResultBudget {
 
     /** How many times more pairs {@link #sortInPasses} allows than {@link #limitSortedKeys}. */
-    public static final int SORT_IN_PASSES_FACTOR = ResultMeter.SORT_IN_PASSES_FACTOR;
+    public static final int SORT_IN_PASSES_FACTOR = 16;
 
-    final ResultMeter meter;
+    /** A pass of a sort selects this fraction of the pairs that may be sorted at once. */
+    private static final int PAGES_PER_SORT = 4;
+
+    private static final int PASSES_MAX = SORT_IN_PASSES_FACTOR * PAGES_PER_SORT;
+
+    /** A range that uses the index may pass a block of deleted keys for each live one. */
+    private static final int HEADS_PER_INDEXED_KEY = 128;
+
+    private static final long KEPT_BYTES_STEP = 64 << 10;
+
+    private final long bytesMax;
+    private final long keysMax;
+    private final long scannedMax;
+
+    private long bytes;
+    private long keys;
+    private long scanned;
+    private boolean exceeded;
+    private long inlineBytes = Long.MAX_VALUE;
+    private long rescanKeys = Long.MAX_VALUE;
+    private long payloadBytesMax = Long.MAX_VALUE;
+    private long sortedKeysMax = Long.MAX_VALUE;
+    private long sortedKeys;
+    private boolean sortLimitExceeded;
+    private boolean sortsInPasses;
+    private long keysInPasses;
+    private boolean forCommand;
+    private boolean exceedsOnCorruption;
+    private boolean exemptsIndexedKeys;
+    private @Nullable LongPredicate reserveKeys;
+    private long reservedKeyBytes;
+
+    /** The one given revision that ranges may read through the index; 0 until the first does. */
+    private long indexedRevision;
+
+    /** The pins of what the result has left on disk. */
+    private final List<RevisionPin> pins = new ArrayList<>(0);
 
     /**
      * Creates a budget with three inclusive limits, none of which may be negative.
      *
-     * @param bytesMax the size of the result, as {@link StoredPairs#bytesOf} counts it
+     * @param bytesMax the size of the result, as {@code StoredPairs.bytesOf} counts it
      * @param keysMax the key-value pairs in the result
      * @param scannedMax the keys that all ranges together may visit, whether or not they return
      *     them; a deleted key counts until its tombstone is compacted
@@ -37,7 +84,9 @@ public final class ResultBudget {
                     "limits must not be negative, were bytesMax %d, keysMax %d, scannedMax %d"
                             .formatted(bytesMax, keysMax, scannedMax));
         }
-        meter = new ResultMeter(bytesMax, keysMax, scannedMax);
+        this.bytesMax = bytesMax;
+        this.keysMax = keysMax;
+        this.scannedMax = scannedMax;
     }
 
     /** Returns a budget that no result exceeds. */
@@ -51,27 +100,26 @@ public final class ResultBudget {
      */
     public static ResultBudget none() {
         ResultBudget none = new ResultBudget(0, 0, 0);
-        none.meter.exceed();
+        none.exceeded = true;
         return none;
     }
 
     /**
      * Lets the store leave pairs on disk: once the result has more than {@code inlineBytes}, as
-     * {@link StoredPairs#bytesOf} counts them, the list being built and all later ones are {@link
-     * StoredPairs}, and the previous values of puts {@linkplain StoredPairs#isStored are read when
-     * they are used}. The caller must then {@linkplain StoredPairs#release release} the result,
-     * even if the budget is exceeded. This changes neither the contents of a result nor whether it
-     * exceeds the budget.
+     * {@code StoredPairs.bytesOf} counts them, the list being built and all later ones are {@code
+     * StoredPairs}, and the previous values of puts are read when they are used. The caller must
+     * then call {@code StoredPairs.release} on the result, even if the budget is exceeded. This
+     * changes neither the contents of a result nor whether it exceeds the budget.
      *
      * @return this budget
      */
     public ResultBudget streamAbove(long inlineBytes) {
-        meter.streamAbove(inlineBytes);
+        this.inlineBytes = requireNotNegative("inlineBytes", inlineBytes);
         return this;
     }
 
     /**
-     * Bounds the memory of {@link StoredPairs} in key order: once the result has more than {@code
+     * Bounds the memory of {@code StoredPairs} in key order: once the result has more than {@code
      * keys} pairs, the list being built and all later ones keep nothing for each pair, and repeat
      * their scan when they are read. This changes neither the contents of a result nor whether it
      * exceeds the budget.
@@ -79,7 +127,7 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget rescanAbove(long keys) {
-        meter.rescanAbove(keys);
+        rescanKeys = requireNotNegative("keys", keys);
         return this;
     }
 
@@ -93,7 +141,7 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget keepKeysWhile(LongPredicate reserve) {
-        meter.keepKeysWhile(reserve);
+        reserveKeys = reserve;
         return this;
     }
 
@@ -105,13 +153,13 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget limitSortedKeys(long keysMax) {
-        meter.limitSortedKeys(keysMax);
+        sortedKeysMax = requireNotNegative("keysMax", keysMax);
         return this;
     }
 
     /**
      * Lets a {@linkplain #streamAbove streamed} result have 16 times the pairs that {@link
-     * #limitSortedKeys} allows, in the same memory. A range beyond that limit becomes {@link
+     * #limitSortedKeys} allows, in the same memory. A range beyond that limit becomes {@code
      * StoredPairs} that scan the whole range again for each quarter of the limit, up to 64 times.
      *
      * <p>If the range's own limit cuts it, the store has to make those passes once more before it
@@ -120,7 +168,7 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget sortInPasses() {
-        meter.sortInPasses();
+        sortsInPasses = true;
         return this;
     }
 
@@ -131,7 +179,7 @@ public final class ResultBudget {
      * @return this budget
      */
     public ResultBudget limitPayload(long bytesMax) {
-        meter.limitPayload(bytesMax);
+        payloadBytesMax = requireNotNegative("bytesMax", bytesMax);
         return this;
     }
 
@@ -140,7 +188,7 @@ public final class ResultBudget {
      * applied in full, and does not throw. Returns this budget.
      */
     public ResultBudget exceedOnCorruption() {
-        meter.exceedOnCorruption();
+        exceedsOnCorruption = true;
         return this;
     }
 
@@ -151,22 +199,203 @@ public final class ResultBudget {
      * keys. Returns this budget.
      */
     public ResultBudget exemptIndexedKeys() {
-        meter.exemptIndexedKeys();
+        exemptsIndexedKeys = true;
         return this;
     }
 
     /** Returns whether a limit was passed, which leaves the result incomplete. */
     public boolean isExceeded() {
-        return meter.isExceeded();
+        return exceeded;
     }
 
     /** Returns whether the limit that was passed is that of {@link #limitSortedKeys}. */
     public boolean isSortLimitExceeded() {
-        return meter.isSortLimitExceeded();
+        return sortLimitExceeded;
     }
 
     /** Returns how many key-value pairs were counted so far. */
     public long keys() {
-        return meter.keys();
+        return keys;
+    }
+
+    // The store calls the following methods while it builds the result.
+
+    /** Whether a list that starts now may ask {@link #tryKeepKeys}. */
+    public boolean mayKeepKeys() {
+        return reserveKeys != null && !forCommand && keys == 0;
+    }
+
+    /** Returns whether that list may take {@code heapBytes} in all. */
+    public boolean tryKeepKeys(long heapBytes) {
+        if (heapBytes > reservedKeyBytes
+                && requireNonNull(reserveKeys).test(heapBytes + KEPT_BYTES_STEP)) {
+            reservedKeyBytes = heapBytes + KEPT_BYTES_STEP;
+        }
+        return heapBytes <= reservedKeyBytes;
+    }
+
+    /**
+     * Returns whether a range may leave keys to the index, which do not count as scanned. The index
+     * may need a pass over the store for each older revision, so a limited budget allows one. It
+     * allows no further range once the deleted keys between the scanned ones may have reached the
+     * limit.
+     *
+     * @param revision as in the range
+     */
+    public boolean tryUseIndex(long revision) {
+        if (indexedRevision == 0 && revision > 0) {
+            indexedRevision = revision;
+        }
+        return !exceeded
+                && (scannedMax == Long.MAX_VALUE
+                        || (exemptsIndexedKeys
+                                && scanned <= scannedMax / HEADS_PER_INDEXED_KEY
+                                && (revision <= 0 || revision == indexedRevision)));
+    }
+
+    /** Runs a read that changes nothing; see {@link #exceedOnCorruption}. */
+    public <T> Optional<T> tryRead(Supplier<T> read) {
+        try {
+            return Optional.of(read.get());
+        } catch (EngineException failure) {
+            if (!exceedsOnCorruption || !failure.isCorruption()) {
+                throw failure;
+            }
+            exceeded = true;
+            return Optional.empty();
+        }
+    }
+
+    private static long requireNotNegative(String name, long value) {
+        if (value < 0) {
+            throw new IllegalArgumentException(name + " must not be negative, was " + value);
+        }
+        return value;
+    }
+
+    /** Counts one pair of the result; returns false if the result has no room for it. */
+    public boolean tryAdd(KeyVersion pair, boolean keyOnly) {
+        return tryAdd(pair.key().size(), keyOnly ? 0 : pair.valueSize());
+    }
+
+    /** Ends a scan early that is certain to add {@code pairs} once it has sorted them. */
+    public void requireRoomFor(long pairs) {
+        exceeded |= pairs > keysMax - keys;
+    }
+
+    /** Whether a range may sort this many pairs at once. */
+    public boolean hasRoomToSort(long pairs) {
+        // Only a streamed result can scan again, and this many pairs make it one.
+        long inlineKeys = sortsInPasses ? inlineBytes / SizeAccounting.OVERHEAD : 0;
+        return pairs <= Math.max(sortedKeysMax, inlineKeys) - sortedKeys;
+    }
+
+    /**
+     * Ends a scan that is certain to sort more {@code pairs} than passes may.
+     *
+     * @param cut whether the range has more pairs than its limit
+     */
+    public void requireRoomForPasses(long pairs, boolean cut) {
+        if (!sortsInPasses
+                || (cut && forCommand)
+                || keysInPasses + pairs > (long) PASSES_MAX * keysPerPass()) {
+            sortLimitExceeded = true;
+            exceeded = true;
+        }
+    }
+
+    public int keysPerPass() {
+        return Math.clamp(Math.ceilDiv(sortedKeysMax, PAGES_PER_SORT), 1, Integer.MAX_VALUE);
+    }
+
+    /** Notes that the writer builds the result, while all other commands wait. */
+    public void startCommand() {
+        forCommand = true;
+        pins.clear();
+    }
+
+    /** Counts the pairs of a range that is sorted in passes, and their cost. */
+    public void addInPasses(long pairs, long cost) {
+        keysInPasses += pairs;
+        add(pairs, cost);
+    }
+
+    public void addSorted(long pairs) {
+        sortedKeys += pairs;
+    }
+
+    public boolean tryAdd(int keySize, int valueSize) {
+        return add(1, SizeAccounting.OVERHEAD + keySize + valueSize);
+    }
+
+    private boolean add(long pairs, long cost) {
+        bytes += cost;
+        keys += pairs;
+        exceeded |=
+                bytes > bytesMax
+                        || keys > keysMax
+                        || bytes - keys * SizeAccounting.OVERHEAD > payloadBytesMax;
+        return !exceeded;
+    }
+
+    /** Whether the result has outgrown what may be loaded at once. */
+    public boolean isStreaming() {
+        return bytes > inlineBytes;
+    }
+
+    /** Whether the result has also outgrown what may be indexed. */
+    public boolean isRescanning() {
+        return isStreaming() && keys > rescanKeys;
+    }
+
+    /**
+     * The heap that a list which starts now may take for its keys without asking: the inline size
+     * for the first list of a read, and otherwise 0.
+     */
+    public long freeKeyBytes() {
+        return !forCommand && keys == 0 ? inlineBytes : 0;
+    }
+
+    public void addPin(RevisionPin pin) {
+        pins.add(pin);
+    }
+
+    /** Call this if the command or the read throws, and so returns no result to be released. */
+    public void closePins() {
+        pins.forEach(RevisionPin::close);
+    }
+
+    /**
+     * Builds a read's result. If that throws, the budget is as before and no new pin stays open.
+     */
+    public Result rollBackOnFailure(Supplier<Result> request) {
+        long bytesBefore = bytes;
+        long keysBefore = keys;
+        long scannedBefore = scanned;
+        long sortedBefore = sortedKeys;
+        long inPassesBefore = keysInPasses;
+        boolean exceededBefore = exceeded;
+        boolean sortExceededBefore = sortLimitExceeded;
+        pins.clear();
+        try {
+            return request.get();
+        } catch (RuntimeException failure) {
+            bytes = bytesBefore;
+            keys = keysBefore;
+            scanned = scannedBefore;
+            sortedKeys = sortedBefore;
+            keysInPasses = inPassesBefore;
+            exceeded = exceededBefore;
+            sortLimitExceeded = sortExceededBefore;
+            closePins();
+            throw failure;
+        }
+    }
+
+    /** Counts one key that a range visits; returns false if the range has to stop. */
+    public boolean tryScan() {
+        scanned++;
+        exceeded |= scanned > scannedMax;
+        return !exceeded;
     }
 }

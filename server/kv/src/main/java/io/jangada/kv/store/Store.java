@@ -69,11 +69,7 @@ public final class Store {
         StoreState state = contents.state();
         storage = contents.storage();
         history = new StoreHistory(storage, state);
-        leases =
-                new LeaseTable(
-                        storage,
-                        new LeaseTable.Snapshot(
-                                state.leaseKeeper(), state.leaseGrants(), contents.leases()));
+        leases = new LeaseTable(storage, state, contents.leases());
         commands = new CommandExecutor(history, leases, state);
         queries = new QueryExecutor(history);
     }
@@ -194,7 +190,7 @@ public final class Store {
      * {@code budget}. The result is incomplete if the budget is exceeded afterwards.
      */
     public Result apply(Command command, long quotaBytes, ResultBudget budget) {
-        return commands.apply(command, quotaBytes, budget.meter);
+        return commands.apply(command, quotaBytes, budget);
     }
 
     /**
@@ -234,7 +230,7 @@ public final class Store {
      * budget is exceeded afterwards.
      */
     public Result range(Range range, ResultBudget budget) {
-        return queries.range(storage.reader(), range, budget.meter);
+        return queries.range(storage.reader(), range, budget);
     }
 
     /**
@@ -243,8 +239,8 @@ public final class Store {
      */
     public @Nullable Result tryRange(Range range, ResultBudget budget) {
         try {
-            return budget.meter.rollBackOnFailure(
-                    () -> queries.range(storage.cachedReader(), range, budget.meter));
+            return budget.rollBackOnFailure(
+                    () -> queries.range(storage.cachedReader(), range, budget));
         } catch (NotCachedException onDisk) {
             return null;
         }
@@ -264,8 +260,7 @@ public final class Store {
      * budget is exceeded afterwards.
      */
     public Result txn(Txn txn, ResultBudget budget) {
-        return budget.meter.rollBackOnFailure(
-                () -> queries.txn(storage.reader(), txn, budget.meter));
+        return budget.rollBackOnFailure(() -> queries.txn(storage.reader(), txn, budget));
     }
 
     /**
@@ -274,8 +269,7 @@ public final class Store {
      */
     public @Nullable Result tryTxn(Txn txn, ResultBudget budget) {
         try {
-            return budget.meter.rollBackOnFailure(
-                    () -> queries.txn(storage.cachedReader(), txn, budget.meter));
+            return budget.rollBackOnFailure(() -> queries.txn(storage.cachedReader(), txn, budget));
         } catch (NotCachedException onDisk) {
             return null;
         }
@@ -341,15 +335,18 @@ public final class Store {
     public StoreSnapshot snapshot() {
         // The floor is never above the compact revision, so pinning that always succeeds.
         RevisionPin pin = requireNonNull(history.tryPin(history.compactRevision()));
-        var state =
-                new StoreSnapshot.State(
-                        pin,
-                        history.keyOrderUntil(),
-                        history.revision(),
-                        history.histories(),
+        List<Lease> all = leases.all();
+        var header =
+                new StoreSnapshotHeader(
+                        revision(),
+                        compactRevision(),
                         isFull(),
-                        leases.snapshot(),
-                        storage.hasGarbage(history.compactRevision()));
+                        leases.keeper(),
+                        leases.grants(),
+                        all.size(),
+                        histories());
+        boolean hasGarbage = storage.hasGarbage(compactRevision());
+        var state = new StoreSnapshot.State(pin, history.keyOrderUntil(), header, all, hasGarbage);
         return new StoreSnapshot(state, storage.reader(pin), true);
     }
 

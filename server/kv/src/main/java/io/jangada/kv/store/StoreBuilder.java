@@ -7,13 +7,10 @@ import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
-import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.RequestValidator;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.internal.disk.EngineStoreBuilder;
 import io.jangada.kv.internal.lease.SortedLeases;
-import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.mvcc.StoreState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,19 +22,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreBuilder {
 
-    private final long revision;
-    private final long compactRevision;
-    private final boolean full;
     private SortedLeases leases = SortedLeases.EMPTY;
-    private Histories histories = Histories.NONE;
-    private long leaseKeeper;
-    private long leaseGrants;
+    private StoreSnapshotHeader header =
+            new StoreSnapshotHeader(1, -1, false, 0, 0, 0, Histories.NONE);
     private final EngineStoreBuilder target;
     private @Nullable KeyValue last;
+    private long firstOrderRevision = Long.MAX_VALUE;
     private long lastOrderRevision = Long.MIN_VALUE;
 
     /** During {@link #end}, the next revision that must have a version. */
-    private long nextRevision;
+    private long nextRevision = FIRST_WRITE_REVISION;
 
     /**
      * Starts a restore that streams the versions into an engine. Its memory does not depend on
@@ -45,49 +39,34 @@ public final class StoreBuilder {
      * caller must discard the engine.
      *
      * @param cacheBytes as for {@link Store#open}
-     * @param compactRevision -1 for none
-     * @param full whether the quota alarm is raised
-     * @throws IllegalArgumentException also if the engine holds a store already
+     * @throws IllegalArgumentException if the engine holds a store already
      */
-    public StoreBuilder(
-            StorageEngine empty,
-            long cacheBytes,
-            long revision,
-            long compactRevision,
-            boolean full) {
+    public StoreBuilder(StorageEngine empty, long cacheBytes) {
+        this.target = new EngineStoreBuilder(empty, cacheBytes);
+    }
 
+    /** Sets the header, before all leases and versions. Returns this builder. */
+    public StoreBuilder start(StoreSnapshotHeader of) {
+        long revision = of.revision();
+        long compactRevision = of.compactRevision();
         check(revision >= 1, "the revision must be at least 1, was " + revision);
         check(
                 compactRevision >= -1 && compactRevision <= revision,
                 "the compact revision must be from -1 to " + revision + ", was " + compactRevision);
-        this.revision = revision;
-        this.compactRevision = compactRevision;
-        this.full = full;
-        this.target = new EngineStoreBuilder(empty, cacheBytes, revision, compactRevision);
-        this.nextRevision = Math.max(FIRST_WRITE_REVISION, compactRevision + 1);
-    }
-
-    /** Sets the histories. Call it before adding versions. */
-    public void histories(Histories all) {
-        History current = all.current();
+        History current = of.histories().current();
         check(
                 current == null || current.firstRevision() <= revision,
                 "a history begins in the future");
-        check(all.gapAt(compactRevision) == null, "the compact revision is in a gap");
-        histories = all;
-        nextRevision = all.firstChangeFrom(nextRevision);
-        target.setHistories(all);
-    }
-
-    /** Sets the id of the current {@link LeaseKeeper}; 0 before the first. */
-    public void leaseKeeper(long id) {
-        leaseKeeper = id;
-    }
-
-    /** Sets how many leases were ever granted. Call it before adding leases. */
-    public void leaseGrants(long count) {
-        check(count >= 0, "the number of lease grants must not be negative, was " + count);
-        leaseGrants = count;
+        check(of.histories().gapAt(compactRevision) == null, "the compact revision is in a gap");
+        check(
+                of.leaseGrants() >= 0,
+                "the number of lease grants must not be negative, was " + of.leaseGrants());
+        header = of;
+        checkFirstOrder();
+        nextRevision =
+                of.histories().firstChangeFrom(Math.max(FIRST_WRITE_REVISION, compactRevision + 1));
+        target.start(of);
+        return this;
     }
 
     /** Adds the next lease. Leases come in ascending order of id, before all versions. */
@@ -96,7 +75,7 @@ public final class StoreBuilder {
         check(leases.isEmpty() || lease.id() > leases.getLast().id(), "leases are out of order");
         check(lease.id() != 0, "a lease has id 0");
         check(
-                lease.number() >= 1 && lease.number() <= leaseGrants,
+                lease.number() >= 1 && lease.number() <= header.leaseGrants(),
                 "a lease has a grant number that is out of range");
         check(
                 lease.ttl() >= 1 && lease.ttl() <= RequestValidator.TTL_MAX,
@@ -111,14 +90,16 @@ public final class StoreBuilder {
     public void add(KeyValue version) {
         long modRevision = version.modRevision();
         check(
-                modRevision >= FIRST_WRITE_REVISION && modRevision <= revision,
+                modRevision >= FIRST_WRITE_REVISION && modRevision <= header.revision(),
                 "a version has a revision that is out of range");
-        check(histories.firstChangeFrom(modRevision) == modRevision, "a version is in a gap");
+        check(
+                header.histories().firstChangeFrom(modRevision) == modRevision,
+                "a version is in a gap");
         KeyValue previous = last;
         if (previous != null && version.key().equals(previous.key())) {
             check(modRevision >= previous.modRevision(), "the versions of a key are out of order");
             check(
-                    modRevision > compactRevision,
+                    modRevision > header.compactRevision(),
                     "a key has a version that compaction would have removed");
             check(follows(previous, version), "a version does not follow from the previous one");
         } else {
@@ -133,14 +114,22 @@ public final class StoreBuilder {
     }
 
     /**
-     * Adds the order of the events in one revision, at any time before {@link #end}. Orders come in
-     * ascending order of revision. A revision without one has its events in key order.
+     * Adds the order of the events in one revision, at any time before {@link #end}, also before
+     * the header. Orders come in ascending order of revision. A revision without one has its events
+     * in key order.
      */
     public void add(EventOrder order) {
-        check(order.revision() >= compactRevision, "a compacted revision has an event order");
         check(order.revision() > lastOrderRevision, "event orders are out of order");
+        firstOrderRevision = Math.min(firstOrderRevision, order.revision());
         lastOrderRevision = order.revision();
+        checkFirstOrder();
         target.add(order);
+    }
+
+    private void checkFirstOrder() {
+        check(
+                firstOrderRevision >= header.compactRevision(),
+                "a compacted revision has an event order");
     }
 
     /** Checks that the lease of a live key exists. */
@@ -163,11 +152,11 @@ public final class StoreBuilder {
 
     /** Whether {@code version} can be the oldest remaining version of its key. */
     private boolean canBeOldest(KeyValue version) {
-        if (version.modRevision() > compactRevision) {
+        if (version.modRevision() > header.compactRevision()) {
             return isCreation(version);
         }
         if (version.isTombstone()) {
-            return version.modRevision() == compactRevision && isTombstone(version);
+            return version.modRevision() == header.compactRevision() && isTombstone(version);
         }
         // etcd's migration from its v2 store gives version 1 also to a key that was modified.
         return version.version() >= 1
@@ -190,26 +179,15 @@ public final class StoreBuilder {
      * @param changesMax about how many changes to read; a revision is never split
      */
     public boolean prepareEnd(int changesMax) {
-        return target.indexSome(this::checkRevision, changesMax);
+        return target.index(this::checkRevision, changesMax);
     }
 
     /** Ends the input and returns the store. This object must not be used afterwards. */
     public Store end() {
         checkLease(last);
-        SizeAccounting.Totals totals = target.index(this::checkRevision);
-        check(nextRevision == revision + 1, "a revision has no version");
-        return new Store(
-                target.open(
-                        new StoreState(
-                                revision,
-                                compactRevision,
-                                0,
-                                full,
-                                totals,
-                                leaseKeeper,
-                                leaseGrants,
-                                leases.size()),
-                        leases));
+        boolean _ = target.index(this::checkRevision, Long.MAX_VALUE);
+        check(nextRevision == header.revision() + 1, "a revision has no version");
+        return new Store(target.open(leases));
     }
 
     /**
@@ -219,7 +197,7 @@ public final class StoreBuilder {
     private void checkRevision(long modRevision) {
         if (modRevision >= nextRevision) {
             check(modRevision == nextRevision, "a revision has no version");
-            nextRevision = histories.firstChangeFrom(nextRevision + 1);
+            nextRevision = header.histories().firstChangeFrom(nextRevision + 1);
         }
     }
 

@@ -1,23 +1,18 @@
 package io.jangada.kv.store;
 
 import io.jangada.kv.EventOrder;
-import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Lease;
-import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.command.LeaseTable;
 import io.jangada.kv.internal.disk.BatchLoader;
 import io.jangada.kv.internal.disk.ChangeCursor;
 import io.jangada.kv.internal.disk.KeyVersions;
-import io.jangada.kv.internal.disk.PairCollector;
 import io.jangada.kv.internal.disk.VersionReader;
 import io.jangada.kv.internal.disk.VersionsBeforeCompaction;
-import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.view.EventCursor;
@@ -25,6 +20,7 @@ import io.jangada.kv.internal.view.KeyOrderMerge;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -40,10 +36,7 @@ import java.util.function.Supplier;
  * <p>The snapshot keeps its versions from being freed until it is closed. One thread at a time may
  * iterate over it; that need not be the writer.
  */
-public final class StoreSnapshot implements AutoCloseable {
-
-    /** {@link #nextRevision} leaves a revision of more bytes on disk. */
-    private static final long INLINE_REVISION_BYTES_MAX = 1 << 20;
+public final class StoreSnapshot implements VersionSource {
 
     /**
      * What the iterators of one snapshot share.
@@ -55,10 +48,8 @@ public final class StoreSnapshot implements AutoCloseable {
     record State(
             RevisionPin pin,
             long keyOrderUntil,
-            long revision,
-            Histories histories,
-            boolean full,
-            LeaseTable.Snapshot leases,
+            StoreSnapshotHeader header,
+            List<Lease> leases,
             boolean hasGarbage) {}
 
     private final State state;
@@ -72,7 +63,7 @@ public final class StoreSnapshot implements AutoCloseable {
     /** The remaining versions of the current key. */
     private Iterator<? extends KeyVersion> versions = Collections.emptyIterator();
 
-    /** Created by the first call of {@link #nextRevision} or {@link #nextEventOrder}. */
+    /** Created by the first call of {@link #readEventOrder}. */
     private @Nullable ChangeCursor changes;
 
     /** Both are created by the first call of {@link #nextByRevision}. */
@@ -106,7 +97,7 @@ public final class StoreSnapshot implements AutoCloseable {
 
     /** The {@link Store#revision} when the snapshot was taken. */
     public long revision() {
-        return state.revision;
+        return state.header.revision();
     }
 
     /** The {@link Store#compactRevision} when the snapshot was taken. */
@@ -114,35 +105,22 @@ public final class StoreSnapshot implements AutoCloseable {
         return state.pin.revision();
     }
 
-    /** The {@link Store#histories} when the snapshot was taken. */
-    public Histories histories() {
-        return state.histories;
+    /** The revisions and counts when the snapshot was taken. */
+    public StoreSnapshotHeader header() {
+        return state.header;
     }
 
     /** Whether the store {@link Store#isFull was full} when the snapshot was taken. */
     public boolean isFull() {
-        return state.full;
+        return state.header.full();
     }
 
     /** The leases in the snapshot, ordered by id. */
     public List<Lease> leases() {
-        return state.leases.all();
+        return state.leases;
     }
 
-    /** The id of the current {@link LeaseKeeper}; 0 before the first. */
-    public long leaseKeeper() {
-        return state.leases.keeper();
-    }
-
-    /** How many leases had been granted in total. */
-    public long leaseGrants() {
-        return state.leases.grants();
-    }
-
-    /**
-     * Returns the next version or tombstone, ordered by key and then by revision; null after the
-     * last.
-     */
+    @Override
     public @Nullable KeyValue next() {
         return byKey.get();
     }
@@ -154,8 +132,7 @@ public final class StoreSnapshot implements AutoCloseable {
             if (!keys.hasNext()) {
                 return null;
             }
-            versions =
-                    keys.next().retainedVersions(state.pin.revision(), state.revision).iterator();
+            versions = keys.next().retainedVersions(state.pin.revision(), revision()).iterator();
         }
         return versions.next();
     }
@@ -194,56 +171,13 @@ public final class StoreSnapshot implements AutoCloseable {
         KeyVersion version = older.next();
         while (version == null) {
             KeyVersion event = events.peekVersion();
-            if (event == null || event.modRevision() > state.revision) {
+            if (event == null || event.modRevision() > revision()) {
                 return null;
             }
             events.advance();
             version = isRetained(event) ? event : null;
         }
         return version;
-    }
-
-    /**
-     * Returns the versions and tombstones of the next revision, in the order of their watch events;
-     * an empty list after the last. This walk starts at the compact revision and is independent of
-     * {@link #next}, which also returns the older versions that are still readable. A large list
-     * reads each pair on demand, and only until this snapshot is closed.
-     */
-    public List<KeyValue> nextRevision() {
-        ChangeCursor cursor = changes();
-        KeyVersion first = cursor.peek();
-        if (first == null || first.modRevision() > state.revision) {
-            return List.of();
-        }
-        long current = first.modRevision();
-        ResultMeter budget = ResultBudget.unlimited().streamAbove(INLINE_REVISION_BYTES_MAX).meter;
-        PairCollector written = reader.collector(budget, false);
-        Consumer<KeyVersion> collect =
-                event -> {
-                    if (isRetained(event) && budget.tryAdd(event, false)) {
-                        written.add(event);
-                    }
-                };
-        if (current <= state.keyOrderUntil) {
-            KeyOrderMerge sorted = new KeyOrderMerge(cursor);
-            for (KeyVersion event = sorted.peek(); event != null; event = sorted.advance()) {
-                collect.accept(event);
-            }
-        } else {
-            KeyVersion event = first;
-            for (; event != null && event.modRevision() == current; event = cursor.peek()) {
-                collect.accept(event);
-                cursor.advance();
-            }
-        }
-        return written.finishUnder(state.pin);
-    }
-
-    private ChangeCursor changes() {
-        if (changes == null) {
-            changes = reader.changes(state.pin.revision());
-        }
-        return changes;
     }
 
     /**
@@ -259,24 +193,34 @@ public final class StoreSnapshot implements AutoCloseable {
         return last instanceof StoredVersion stored && stored.id() == ((StoredVersion) event).id();
     }
 
-    /**
-     * Advances {@link #nextRevision} to the next revision whose events are not in key order, and
-     * returns their order; null after the last.
-     */
+    @Override
     public @Nullable EventOrder nextEventOrder() {
-        ChangeCursor cursor = changes();
-        KeyVersion first = cursor.peek();
-        for (; first != null && first.modRevision() <= state.revision; first = cursor.peek()) {
-            KeyOrderMerge sorted = new KeyOrderMerge(cursor);
-            EventOrder order =
-                    first.modRevision() <= state.keyOrderUntil
-                            ? null
-                            : sorted.writeOrder(this::isRetained);
-            if (order != null) {
-                return order;
-            }
+        List<EventOrder> found = new ArrayList<>(1);
+        while (found.isEmpty() && readEventOrder(found::add) > 0) {}
+        return found.isEmpty() ? null : found.getFirst();
+    }
+
+    /**
+     * Does the work of {@link #nextEventOrder} for one revision, and returns the number of its
+     * changes; 0 after the last.
+     *
+     * @param reordered receives their order, unless that is key order
+     */
+    public long readEventOrder(Consumer<EventOrder> reordered) {
+        if (changes == null) {
+            changes = reader.changes(compactRevision());
         }
-        return null;
+        KeyVersion first = changes.peek();
+        if (first == null || first.modRevision() > revision()) {
+            return 0;
+        }
+        KeyOrderMerge sorted = new KeyOrderMerge(changes);
+        boolean isKeyOrder = first.modRevision() <= state.keyOrderUntil;
+        EventOrder order = isKeyOrder ? null : sorted.writeOrder(this::isRetained);
+        if (order != null) {
+            reordered.accept(order);
+        }
+        return sorted.size();
     }
 
     /** Releases the snapshot, whether or not it was read to its end. Idempotent. */

@@ -159,9 +159,7 @@ public final class Watches {
         try {
             more = dispatchSynced();
         } catch (EngineException failure) {
-            if (!failure.isCorruption()) {
-                throw failure;
-            }
+            failure.throwUnlessCorruption();
             switchStore(
                     store); // Each group reads for itself, so only those that need the data fail.
             more = true;

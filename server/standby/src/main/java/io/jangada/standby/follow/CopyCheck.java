@@ -1,10 +1,10 @@
 package io.jangada.standby.follow;
 
-import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
 import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.store.Store;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.KeyText;

@@ -1,6 +1,5 @@
 package io.jangada.simtools.standby;
 
-import io.jangada.database.internal.snapshot.StoreSnapshotHeader;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.Command;
 import io.jangada.kv.KeyRange;
@@ -12,6 +11,7 @@ import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreSnapshot;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.raft.Bytes;
 
 import java.util.ArrayList;
@@ -129,9 +129,9 @@ final class SourceStore {
                             snapshot.compactRevision(),
                             false,
                             0,
-                            snapshot.leaseGrants(),
+                            snapshot.header().leaseGrants(),
                             snapshot.leases().size(),
-                            snapshot.histories()));
+                            snapshot.header().histories()));
             for (Lease lease : snapshot.leases()) {
                 writer.lease(new Lease(lease.id(), lease.number(), lease.ttl(), lease.ttl() / 2));
             }

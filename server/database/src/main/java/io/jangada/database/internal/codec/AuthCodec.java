@@ -76,22 +76,13 @@ public final class AuthCodec {
         return text;
     }
 
-    /** Starts a log entry with its caller, if it has one, and leaves room for its command. */
-    public static FieldEncoder startEntry(Caller caller, int commandBytes) {
-        if (caller.equals(Caller.ANONYMOUS)) {
-            return new FieldEncoder(commandBytes);
+    /** Starts a log entry with its caller, if it has one. */
+    public static void writeCaller(Caller caller, FieldEncoder to) {
+        if (!caller.equals(Caller.ANONYMOUS)) {
+            to.oneByte(WITH_CALLER);
+            writeText(caller.name(), to);
+            to.unsigned(caller.revision());
         }
-        Key name = Key.of(caller.name());
-        FieldEncoder to =
-                new FieldEncoder(
-                        1
-                                + FieldEncoder.stringBytes(name.size())
-                                + FieldEncoder.unsignedBytes(caller.revision())
-                                + commandBytes);
-        to.oneByte(WITH_CALLER);
-        to.key(name);
-        to.unsigned(caller.revision());
-        return to;
     }
 
     /** Returns the caller of a log entry. */

@@ -6,6 +6,7 @@ import io.jangada.kv.Value;
 import io.jangada.raft.Bytes;
 
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 
 /** Writes the varints and byte strings of a command or snapshot record into a growing buffer. */
 public final class FieldEncoder {
@@ -16,15 +17,30 @@ public final class FieldEncoder {
     /** Queues count only the size of a result, so it keeps at most this fraction more. */
     private static final int UNUSED_DIVISOR = 16;
 
+    private static final ByteBuffer NO_BUFFER = ByteBuffer.allocate(0);
+
     private ByteBuffer target;
 
+    /** The bytes so far if this encoder only measures its fields, and otherwise -1. */
+    private int measured = -1;
+
     public FieldEncoder() {
-        this(SPARE_BYTES);
+        this(ByteBuffer.allocate(SPARE_BYTES));
     }
 
-    /** With the exact {@code capacity}, the bytes are written once and never copied. */
-    public FieldEncoder(int capacity) {
-        target = ByteBuffer.allocate(capacity);
+    private FieldEncoder(ByteBuffer target) {
+        this.target = target;
+    }
+
+    /** Runs {@code fields} twice, first to measure them, so that their bytes are never copied. */
+    public static Bytes encode(Consumer<FieldEncoder> fields) {
+        FieldEncoder to = new FieldEncoder(NO_BUFFER);
+        to.measured = 0;
+        fields.accept(to);
+        to.target = ByteBuffer.allocate(to.measured);
+        to.measured = -1;
+        fields.accept(to);
+        return Bytes.owned(to.target.array());
     }
 
     /** The size of {@link #unsigned}. */
@@ -32,55 +48,47 @@ public final class FieldEncoder {
         return (Long.SIZE + 6 - Long.numberOfLeadingZeros(number | 1)) / 7;
     }
 
-    /** The size of {@link #signed}. */
-    public static int signedBytes(long number) {
-        return unsignedBytes(zigZag(number));
-    }
-
-    /** The size of a key or a value of {@code size} bytes. */
-    public static int stringBytes(int size) {
-        return unsignedBytes(size) + size;
-    }
-
-    private static long zigZag(long number) {
-        return (number << 1) ^ (number >> 63);
-    }
-
     public void oneByte(int number) {
-        ensureCapacity(1).put((byte) number);
+        if (reserve(1)) {
+            target.put((byte) number);
+        }
     }
 
     /**
      * Writes a varint: seven bits per byte, lowest first, with the top bit set on all but the last.
      */
     public void unsigned(long number) {
-        ByteBuffer to = ensureCapacity(unsignedBytes(number));
         long rest = number;
-        while ((rest & ~0x7fL) != 0) {
-            to.put((byte) (rest | 0x80));
-            rest >>>= 7;
+        for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
+            oneByte((int) rest | 0x80);
         }
-        to.put((byte) rest);
+        oneByte((int) rest);
     }
 
     /** Writes a zigzag varint (0, -1, 1, -2, …), so that small numbers of either sign are short. */
     public void signed(long number) {
-        unsigned(zigZag(number));
+        unsigned((number << 1) ^ (number >> 63));
     }
 
     public void key(Key key) {
         unsigned(key.size());
-        key.writeTo(ensureCapacity(key.size()));
+        if (reserve(key.size())) {
+            key.writeTo(target);
+        }
     }
 
     public void value(Value value) {
         unsigned(value.size());
-        value.writeTo(ensureCapacity(value.size()));
+        if (reserve(value.size())) {
+            value.writeTo(target);
+        }
     }
 
     /** Writes bytes that are encoded already. */
     public void append(Bytes encoded) {
-        encoded.writeTo(ensureCapacity(encoded.size()));
+        if (reserve(encoded.size())) {
+            encoded.writeTo(target);
+        }
     }
 
     public void keyRange(KeyRange keyRange) {
@@ -94,7 +102,9 @@ public final class FieldEncoder {
      */
     public int beginRecord() {
         int start = target.position();
-        ensureCapacity(Integer.BYTES).putInt(0);
+        if (reserve(Integer.BYTES)) {
+            target.putInt(0);
+        }
         return start;
     }
 
@@ -107,12 +117,17 @@ public final class FieldEncoder {
         return target.position();
     }
 
-    private ByteBuffer ensureCapacity(int size) {
+    /** Returns false if the bytes are only measured. */
+    private boolean reserve(int size) {
+        if (measured >= 0) {
+            measured += size;
+            return false;
+        }
         if (target.remaining() < size) {
             int capacity = Math.max(2 * target.capacity(), target.position() + size + SPARE_BYTES);
             target = ByteBuffer.allocate(capacity).put(target.flip());
         }
-        return target;
+        return true;
     }
 
     /** Ends the encoding. The result keeps the buffer itself if that is nearly full. */

@@ -276,7 +276,7 @@ public final class DatabaseEngine {
     }
 
     /** Throws the engine's exception if the completed {@code task} has failed. */
-    static void requireSuccess(CompletableFuture<Void> task) {
+    public static void requireSuccess(CompletableFuture<Void> task) {
         try {
             task.join();
         } catch (CompletionException failed) {
@@ -301,9 +301,7 @@ public final class DatabaseEngine {
                         return true;
                     });
         } catch (EngineException failure) {
-            if (!failure.isCorruption()) {
-                throw failure;
-            }
+            failure.throwUnlessCorruption();
         }
     }
 

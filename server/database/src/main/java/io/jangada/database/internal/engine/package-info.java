@@ -1,4 +1,4 @@
-/** The database in a storage engine: commits, checkpoints, copying and restoring. */
+/** The database in a storage engine: commits, checkpoints and restoring. */
 @NullMarked
 package io.jangada.database.internal.engine;
 

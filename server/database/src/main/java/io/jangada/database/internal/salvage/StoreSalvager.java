@@ -1,14 +1,18 @@
 package io.jangada.database.internal.salvage;
 
-import io.jangada.database.internal.engine.CopyContext;
+import io.jangada.database.internal.codec.DecodedCommand;
 import io.jangada.database.internal.engine.DatabaseEngine;
-import io.jangada.database.internal.salvage.SalvageAttempt.Source;
+import io.jangada.database.internal.salvage.StoreCopy.Tables;
+import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.store.Store;
 import io.jangada.node.Patcher;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Decides when to derive a damaged store again from its own intact records. That works if the
@@ -35,9 +39,13 @@ public final class StoreSalvager implements Patcher {
         POSTPONED
     }
 
-    private final CopyContext context;
+    private final Supplier<Store> current;
+    private final EngineDirectory directory;
+    private final long cacheBytes;
+    private final LongSupplier usableBytes;
+    private final int stepBytes;
 
-    private @Nullable SalvageAttempt attempt;
+    private @Nullable StoreCopy attempt;
 
     /** Runs between two attempts. */
     private @Nullable ValueRepair valueRepair;
@@ -50,40 +58,49 @@ public final class StoreSalvager implements Patcher {
     private long lastRevision;
     private int idleCalls;
 
-    public StoreSalvager(CopyContext context) {
-        this.context = context;
+    public StoreSalvager(
+            Supplier<Store> current,
+            EngineDirectory directory,
+            long cacheBytes,
+            LongSupplier usableBytes,
+            int stepBytes) {
+        this.current = current;
+        this.directory = directory;
+        this.cacheBytes = cacheBytes;
+        this.usableBytes = usableBytes;
+        this.stepBytes = stepBytes;
     }
 
     /** Does one step for a damaged store, and returns its copy after the last. */
     public @Nullable DatabaseEngine maintain() {
         if (valueRepair != null) {
-            if (valueRepair.step(context.stepBytes())) {
+            if (valueRepair.step(stepBytes)) {
                 exhausted &= !valueRepair.hasPatched();
-                Source source = valueRepair.hasPatched() ? Source.KEYS_AND_CHANGES : Source.CHANGES;
+                Tables tables = valueRepair.hasPatched() ? Tables.KEYS_AND_CHANGES : Tables.CHANGES;
                 valueRepair = null;
-                start(source);
+                start(tables);
             }
             return null;
         }
-        SalvageAttempt running = attempt;
+        StoreCopy running = attempt;
         if (running == null) {
             exhausted = hasFailed();
             if (checkDue()) {
-                start(Source.KEYS_AND_CHANGES);
+                start(Tables.KEYS_AND_CHANGES);
             }
             return null;
         }
         DatabaseEngine copy = step(running, true);
         if (attempt == null
                 && setback == Setback.UNREADABLE
-                && running.source == Source.KEYS_AND_CHANGES) {
-            valueRepair = new ValueRepair(context.store());
+                && running.tables == Tables.KEYS_AND_CHANGES) {
+            valueRepair = new ValueRepair(current.get());
         }
         return copy;
     }
 
     private boolean checkDue() {
-        Store store = context.store();
+        Store store = current.get();
         idleCalls = store.revision() == lastRevision ? Math.min(IDLE_CALLS, idleCalls + 1) : 0;
         lastRevision = store.revision();
         return setback == Setback.NONE
@@ -96,8 +113,8 @@ public final class StoreSalvager implements Patcher {
      */
     public @Nullable DatabaseEngine salvageNow() {
         cancel();
-        for (Source source : Source.values()) {
-            start(source);
+        for (Tables tables : Tables.values()) {
+            start(tables);
             while (attempt != null) {
                 DatabaseEngine copy = step(attempt, false);
                 if (copy != null) {
@@ -108,53 +125,50 @@ public final class StoreSalvager implements Patcher {
         return null;
     }
 
-    private void start(Source source) {
-        Store store = context.store();
-        if (source == Source.KEYS_AND_CHANGES) {
+    private void start(Tables tables) {
+        Store store = current.get();
+        if (tables == Tables.KEYS_AND_CHANGES) {
             attemptedCompactRevision = store.compactRevision();
         }
         idleCalls = 0;
-        if (!context.hasRoomFor(store.bytes() + reserveBytes())) {
+        if (usableBytes.getAsLong() < store.bytes() + reserveBytes()) {
             setback = Setback.POSTPONED;
             return;
         }
-        attempt = new SalvageAttempt(store, source, context.directory(), context.cacheBytes());
-        context.forwardCommands().accept(attempt.copy);
+        attempt = new StoreCopy(store, tables, directory, cacheBytes);
     }
 
     private long reserveBytes() {
-        return Math.clamp(context.store().bytes(), RESERVE_BYTES_MIN, RESERVE_BYTES_MAX);
+        return Math.clamp(current.get().bytes(), RESERVE_BYTES_MIN, RESERVE_BYTES_MAX);
     }
 
-    private @Nullable DatabaseEngine step(SalvageAttempt running, boolean awaitFlush) {
-        if (running.copy.engine().isDiskFull() || !context.hasRoomFor(reserveBytes())) {
+    private @Nullable DatabaseEngine step(StoreCopy running, boolean awaitFlush) {
+        if (running.engine.isDiskFull() || usableBytes.getAsLong() < reserveBytes()) {
             abandon(Setback.POSTPONED);
             return null;
         }
         try {
-            if (!running.step(context.stepBytes()) || (awaitFlush && !running.copy.pollFlush())) {
+            if (!running.step(stepBytes) || (awaitFlush && !running.pollFlush())) {
                 return null;
             }
-            DatabaseEngine copy = running.finish(context.store());
-            context.forwardCommands().accept(null);
+            DatabaseEngine copy = running.finish(current.get());
             attempt = null;
             setback = Setback.NONE;
             return copy;
         } catch (EngineException failure) {
             abandon(Setback.UNREADABLE);
-            if (!failure.isCorruption()) {
-                throw failure;
-            }
+            failure.throwUnlessCorruption();
         } catch (IllegalArgumentException | IllegalStateException inconsistent) {
             abandon(Setback.UNREADABLE); // The readable records do not add up to the store.
         }
         return null;
     }
 
-    /** Call this after each command. The damaged store still serves, so commands are not slowed. */
-    public void limitQueue() {
-        if (attempt != null
-                && attempt.copy.queuedBytes() > Math.max(QUEUED_BYTES_MIN, context.cacheBytes())) {
+    /**
+     * Call this before each command. The damaged store still serves, so commands are not slowed.
+     */
+    public void enqueue(DecodedCommand command) {
+        if (attempt != null && attempt.enqueue(command) > Math.max(QUEUED_BYTES_MIN, cacheBytes)) {
             abandon(Setback.POSTPONED);
         }
     }
@@ -162,7 +176,6 @@ public final class StoreSalvager implements Patcher {
     private void abandon(Setback why) {
         setback = why;
         if (attempt != null) {
-            context.forwardCommands().accept(null);
             attempt.close();
             attempt = null;
         }
@@ -183,7 +196,7 @@ public final class StoreSalvager implements Patcher {
     public boolean hasWork() {
         return valueRepair != null
                 ? valueRepair.request() == null
-                : attempt != null && !attempt.copy.isWaiting();
+                : attempt != null && !attempt.isWaiting();
     }
 
     @Override
@@ -193,14 +206,14 @@ public final class StoreSalvager implements Patcher {
 
     @Override
     public @Nullable Bytes read(Bytes request) {
-        return ValuePatches.read(context.store(), request);
+        return ValuePatches.read(current.get(), request);
     }
 
     @Override
     public void apply(Bytes patch) {
 
         // On a full disk the write would wait, and linearizable reads with it.
-        if (valueRepair != null && !context.store().engine().isDiskFull()) {
+        if (valueRepair != null && !current.get().engine().isDiskFull()) {
             valueRepair.apply(patch);
         }
     }

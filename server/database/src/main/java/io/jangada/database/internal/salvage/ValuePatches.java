@@ -93,9 +93,7 @@ final class ValuePatches {
                 }
             }
         } catch (EngineException failure) {
-            if (!failure.isCorruption()) {
-                throw failure;
-            }
+            failure.throwUnlessCorruption();
         }
         return null;
     }

@@ -72,9 +72,7 @@ final class ValueRepair {
         try {
             change.run();
         } catch (EngineException failure) {
-            if (!failure.isCorruption()) {
-                throw failure;
-            }
+            failure.throwUnlessCorruption();
             keysCorrupt = true;
             missing.clear();
         }

@@ -8,12 +8,9 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreBuilder;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
-
-import org.jspecify.annotations.Nullable;
-
-import java.util.Objects;
 
 /**
  * Restores a store from the bytes of a {@link StoreImage}, record by record. It accepts only
@@ -26,23 +23,18 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
         void restored(Store store, AuthStore auth, boolean hasEventOrders);
     }
 
-    private final StorageEngine engine;
-    private final long cacheBytes;
+    private final StoreBuilder builder;
     private final Callback callback;
     private final StoreSnapshotReader reader = new StoreSnapshotReader(this);
-    private final ParkedEventOrders eventOrders;
     private boolean hasEventOrders;
     private AuthStore.State auth = AuthStore.State.INITIAL;
-    private @Nullable StoreBuilder builder;
 
     /**
      * @param empty receives the store, and must be discarded after a failure
      */
     public StoreRestorer(StorageEngine empty, long cacheBytes, Callback callback) {
-        this.engine = empty;
-        this.cacheBytes = cacheBytes;
+        this.builder = new StoreBuilder(empty, cacheBytes);
         this.callback = callback;
-        this.eventOrders = new ParkedEventOrders(empty);
     }
 
     @Override
@@ -53,7 +45,7 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
     @Override
     public void eventOrder(EventOrder order) {
         hasEventOrders = true;
-        eventOrders.add(order);
+        builder.add(order);
     }
 
     @Override
@@ -63,37 +55,22 @@ public final class StoreRestorer implements Loader, StoreSnapshotReader.Sink {
 
     @Override
     public void header(StoreSnapshotHeader header) {
-        StoreBuilder started =
-                new StoreBuilder(
-                        engine,
-                        cacheBytes,
-                        header.revision(),
-                        header.compactRevision(),
-                        header.full());
-        started.histories(header.histories());
-        started.leaseKeeper(header.leaseKeeper());
-        started.leaseGrants(header.leaseGrants());
-        eventOrders.drainTo(started::add);
-        builder = started;
+        builder.start(header);
     }
 
     @Override
     public void lease(Lease lease) {
-        requireBuilder().add(lease);
+        builder.add(lease);
     }
 
     @Override
     public void version(KeyValue version) {
-        requireBuilder().add(version);
+        builder.add(version);
     }
 
     @Override
     public void end() {
         reader.end();
-        callback.restored(requireBuilder().end(), new AuthStore(auth), hasEventOrders);
-    }
-
-    private StoreBuilder requireBuilder() {
-        return Objects.requireNonNull(builder, "a snapshot record came before the header");
+        callback.restored(builder.end(), new AuthStore(auth), hasEventOrders);
     }
 }

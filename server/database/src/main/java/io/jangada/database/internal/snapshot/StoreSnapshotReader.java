@@ -9,6 +9,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;

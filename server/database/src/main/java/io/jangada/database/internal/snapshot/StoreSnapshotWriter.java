@@ -8,6 +8,7 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,12 @@ import java.util.stream.IntStream;
  * {@code database/DESIGN.md} gives the format.
  */
 public final class StoreSnapshotWriter {
+
+    /** A piece is returned as soon as it has this many bytes. */
+    public static final int PIECE_BYTES = 1 << 19;
+
+    /** A longer piece, which only a very large value produces, is split. */
+    public static final int PIECE_BYTES_MAX = 1 << 20;
 
     static final int VERSION = 1;
 
@@ -48,6 +55,10 @@ public final class StoreSnapshotWriter {
     private @Nullable Key previousKey;
     private boolean live;
     private long keys;
+    private boolean ended;
+
+    /** The bytes that were drained and not yet returned as a piece. */
+    private Bytes unread = Bytes.EMPTY;
 
     /** Event orders precede all other records. */
     public void eventOrder(EventOrder order) {
@@ -129,6 +140,7 @@ public final class StoreSnapshotWriter {
     public void end() {
         countKeyIfLive();
         to.endRecord(to.beginRecord());
+        ended = true;
     }
 
     private void countKeyIfLive() {
@@ -141,9 +153,17 @@ public final class StoreSnapshotWriter {
         return keys;
     }
 
-    /** The number of bytes not yet drained. */
-    public int size() {
-        return to.size();
+    /** Returns the next piece, or null after the last. {@code writeMore} runs until it has one. */
+    public @Nullable Bytes nextPiece(Runnable writeMore) {
+        if (unread.isEmpty()) {
+            while (!ended && to.size() < PIECE_BYTES) {
+                writeMore.run();
+            }
+            unread = drain();
+        }
+        Bytes piece = unread.slice(0, Math.min(unread.size(), PIECE_BYTES_MAX));
+        unread = unread.slice(piece.size(), unread.size());
+        return piece.isEmpty() ? null : piece;
     }
 
     public Bytes drain() {

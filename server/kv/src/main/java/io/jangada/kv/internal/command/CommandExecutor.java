@@ -20,11 +20,12 @@ import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.disk.VersionStorage;
-import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.internal.lease.SortedLeases;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreState;
 import io.jangada.kv.internal.view.RevisionView;
 import io.jangada.kv.internal.view.StoreHistory;
+import io.jangada.kv.store.ResultBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -55,12 +56,16 @@ public final class CommandExecutor {
         publish();
     }
 
-    public Result apply(Command command, long quotaBytes, ResultMeter budget) {
+    public Result apply(Command command, long quotaBytes, ResultBudget budget) {
         storage.startCommand();
         budget.startCommand();
         try {
             quotaAlarm.clearIfBelowQuota(bytes, quotaBytes);
-            Result result = execute(command, quotaBytes, budget);
+            // Most commands are puts, and a switch over types costs each a call.
+            Result result =
+                    command instanceof Put put
+                            ? put(put, quotaBytes, budget)
+                            : execute(command, quotaBytes, budget);
             if (result != Refusal.NO_SPACE) {
                 publish();
                 quotaAlarm.clearIfBelowQuota(bytes, quotaBytes);
@@ -73,7 +78,7 @@ public final class CommandExecutor {
         }
     }
 
-    private Result execute(Command command, long quotaBytes, ResultMeter budget) {
+    private Result execute(Command command, long quotaBytes, ResultBudget budget) {
         return switch (command) {
             case Put put -> put(put, quotaBytes, budget);
             case DeleteRange delete -> writer.delete(delete, budget);
@@ -100,7 +105,7 @@ public final class CommandExecutor {
         history.publish(writer.endCommand());
     }
 
-    private Result put(Put put, long quotaBytes, ResultMeter budget) {
+    private Result put(Put put, long quotaBytes, ResultBudget budget) {
         if (quotaAlarm.rejects(SizeAccounting.cost(put.key(), put.value()), bytes, quotaBytes)) {
             return Refusal.NO_SPACE;
         }
@@ -111,7 +116,7 @@ public final class CommandExecutor {
         return refusal == null ? writer.put(put, budget) : refusal;
     }
 
-    private Result write(Txn txn, long quotaBytes, ResultMeter budget) {
+    private Result write(Txn txn, long quotaBytes, ResultBudget budget) {
         if (quotaAlarm.rejects(QuotaAlarm.cost(txn), bytes, quotaBytes)) {
             return Refusal.NO_SPACE;
         }
@@ -134,7 +139,7 @@ public final class CommandExecutor {
         };
     }
 
-    private Result.Answer execute(Operation operation, ResultMeter budget) {
+    private Result.Answer execute(Operation operation, ResultBudget budget) {
         return switch (operation) {
             case Range range -> {
                 RevisionView now = writer.view();
@@ -183,7 +188,7 @@ public final class CommandExecutor {
         if (!leases.has(revoke.id(), revoke.lastGrant())) {
             return Refusal.LEASE_NOT_FOUND;
         }
-        LeaseTable.Snapshot before = leases.snapshot();
+        SortedLeases before = leases.all();
         try {
             writer.revoke(revoke.id());
         } catch (EngineException failure) {

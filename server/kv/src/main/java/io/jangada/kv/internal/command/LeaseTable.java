@@ -5,6 +5,7 @@ import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseKeeper;
 import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.lease.SortedLeases;
+import io.jangada.kv.internal.mvcc.StoreState;
 
 import org.jspecify.annotations.Nullable;
 
@@ -30,11 +31,11 @@ public final class LeaseTable {
     /** The number of leases ever granted. */
     private volatile long grants;
 
-    public LeaseTable(VersionStorage storage, Snapshot snapshot) {
+    public LeaseTable(VersionStorage storage, StoreState state, SortedLeases all) {
         this.storage = storage;
-        byId = snapshot.all;
-        keeper = snapshot.keeper;
-        grants = snapshot.grants;
+        byId = all;
+        keeper = state.leaseKeeper();
+        grants = state.leaseGrants();
     }
 
     public void setKeeper(long id) {
@@ -80,9 +81,8 @@ public final class LeaseTable {
     }
 
     /** Removes a lease and returns the keys that were attached to it, in order. */
-    @SuppressWarnings("NonAtomicVolatileUpdate")
-    public // Only the writer changes it.
-    Iterable<Key> remove(long id) {
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the writer changes it.
+    public Iterable<Key> remove(long id) {
         if (!has(id)) {
             return List.of();
         }
@@ -107,26 +107,13 @@ public final class LeaseTable {
         return has(id) ? storage.leasedKeys(id, from) : List.of();
     }
 
-    /**
-     * The lease state for a snapshot.
-     *
-     * @param keeper the id of the current {@link LeaseKeeper}; 0 before the first
-     * @param grants how many leases were ever granted
-     * @param all the leases, ordered by id
-     */
-    public record Snapshot(long keeper, long grants, SortedLeases all) {}
-
     /** Takes back the removal of a lease whose keys could not be deleted. */
-    public void undoRemove(Snapshot before) {
-        byId = before.all;
-    }
-
-    public Snapshot snapshot() {
-        return new Snapshot(keeper, grants, byId);
+    public void undoRemove(SortedLeases before) {
+        byId = before;
     }
 
     /** All leases, ordered by id. */
-    public List<Lease> all() {
+    public SortedLeases all() {
         return byId;
     }
 

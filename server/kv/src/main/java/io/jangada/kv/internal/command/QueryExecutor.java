@@ -6,16 +6,16 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
 import io.jangada.kv.internal.disk.VersionReader;
-import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.view.RevisionView;
 import io.jangada.kv.internal.view.StoreHistory;
+import io.jangada.kv.store.ResultBudget;
 
 import org.jspecify.annotations.Nullable;
 
 /** Executes ranges and read-only transactions under a pin, on any thread. */
 public record QueryExecutor(StoreHistory history) {
-    public Result range(VersionReader reader, Range range, ResultMeter budget) {
+    public Result range(VersionReader reader, Range range, ResultBudget budget) {
         if (range.revision() <= 0) {
             try (RevisionPin now = history.pin()) {
                 return new RevisionView(reader, now.revision())
@@ -34,7 +34,7 @@ public record QueryExecutor(StoreHistory history) {
         }
     }
 
-    public Result txn(VersionReader reader, Txn txn, ResultMeter budget) {
+    public Result txn(VersionReader reader, Txn txn, ResultBudget budget) {
         if (!txn.isReadOnly()) {
             throw new IllegalArgumentException(
                     "the transaction is not read-only; apply it as a command");
@@ -63,7 +63,7 @@ public record QueryExecutor(StoreHistory history) {
     }
 
     private static Result.Answer read(
-            VersionReader reader, Operation operation, RevisionPin now, ResultMeter budget) {
+            VersionReader reader, Operation operation, RevisionPin now, ResultBudget budget) {
         if (!(operation instanceof Range range)) {
             throw new IllegalArgumentException("a read-only transaction may contain only ranges");
         }

@@ -7,15 +7,18 @@ import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
+import io.jangada.kv.Value;
 import io.jangada.kv.internal.disk.KeyVersions;
 import io.jangada.kv.internal.disk.PairCollector;
 import io.jangada.kv.internal.disk.VersionReader;
 import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.internal.record.EncodedVersion;
+import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.view.RevisionView;
+import io.jangada.kv.store.ResultBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,9 @@ final class RevisionWriter {
     private final SizeAccounting sizes;
     private final LeaseTable leases;
 
+    /** The head that the next version replaces. */
+    private final EncodedVersion head;
+
     /** The revision being written, and whether it has any version yet. */
     private long currentRevision;
 
@@ -55,37 +61,33 @@ final class RevisionWriter {
         this.storage = storage;
         this.versions = storage.reader();
         this.leases = leases;
+        this.head = new EncodedVersion(storage.corruption());
         this.sizes = new SizeAccounting(totals);
         this.currentRevision = revision + 1;
     }
 
-    Result.PutResult put(Put put, ResultMeter budget) {
+    Result.PutResult put(Put put, ResultBudget budget) {
         Key key = put.key();
         if (deletedRanges != null) {
             deletedRanges.put(key);
         }
-        StoredVersion newest = versions.newest(key);
-        KeyVersion old = newest == null || newest.isTombstone() ? null : newest;
-        KeyValue version =
-                old == null
-                        ? new KeyValue(
-                                key, currentRevision, currentRevision, 1, put.value(), put.lease())
-                        : new KeyValue(
-                                key,
-                                old.createRevision(),
-                                currentRevision,
-                                old.version() + 1,
-                                put.ignoreValue() ? versions.load(old).value() : put.value(),
-                                put.ignoreLease() ? old.lease() : put.lease());
+        KeyVersion loaded = put.prevKv() || put.ignoreValue() ? liveVersion(key) : null;
+        Value value =
+                loaded != null && put.ignoreValue() ? versions.load(loaded).value() : put.value();
         KeyValue prev =
-                put.prevKv() && old != null && budget.tryAdd(old, false)
-                        ? budget.tryRead(() -> versions.loadReplaced(old, budget)).orElse(null)
+                loaded != null && put.prevKv() && budget.tryAdd(loaded, false)
+                        ? budget.tryRead(() -> versions.loadReplaced(loaded, budget)).orElse(null)
                         : null;
-        write(newest, version);
+        EncodedVersion old = versions.readNewest(key, head);
+        boolean creates = old == null || old.isTombstone();
+        long created = creates ? currentRevision : head.createRevision();
+        long version = creates ? 1 : head.version() + 1;
+        long lease = !creates && put.ignoreLease() ? head.lease() : put.lease();
+        write(old, new KeyValue(key, created, currentRevision, version, value, lease));
         return new Result.PutResult(currentRevision, prev);
     }
 
-    Result.DeleteResult delete(DeleteRange delete, ResultMeter budget) {
+    Result.DeleteResult delete(DeleteRange delete, ResultBudget budget) {
         PairCollector prevs =
                 versions.collector(budget, Range.of(delete.keyRange()), currentRevision);
         long keysBefore = sizes.keys();
@@ -93,7 +95,7 @@ final class RevisionWriter {
                 history -> {
                     StoredVersion old = history.newest();
                     if (!old.isTombstone()) {
-                        write(old, KeyValue.tombstone(old.key(), currentRevision));
+                        writeTombstone(old.key(), old);
                         if (delete.prevKv() && budget.tryAdd(old, false)) {
                             prevs.add(old);
                         }
@@ -127,16 +129,14 @@ final class RevisionWriter {
             Iterator<@Nullable KeyVersions> histories = versions.getAll(keys).iterator();
             for (Key key : keys) {
                 KeyVersions history = histories.next();
-                write(
-                        history == null ? null : history.newest(),
-                        KeyValue.tombstone(key, currentRevision));
+                writeTombstone(key, history == null ? null : history.newest());
             }
         }
     }
 
     /** Writes a version as another store has it. A tombstone needs a live key. */
     void copy(KeyValue version) {
-        StoredVersion newest = versions.newest(version.key());
+        EncodedVersion newest = versions.readNewest(version.key(), head);
         if (!version.isTombstone() || (newest != null && !newest.isTombstone())) {
             write(newest, version);
         }
@@ -149,7 +149,13 @@ final class RevisionWriter {
         long _ = endCommand();
     }
 
-    private void write(@Nullable StoredVersion replaced, KeyValue version) {
+    private void writeTombstone(Key key, @Nullable StoredVersion old) {
+        write(
+                old == null ? null : head.read(key, Records.encode(old)),
+                KeyValue.tombstone(key, currentRevision));
+    }
+
+    private void write(@Nullable EncodedVersion replaced, KeyValue version) {
         changed = true;
         sizes.add(replaced, version);
         storage.append(replaced, version, sizes.discardedBytes());
@@ -174,6 +180,7 @@ final class RevisionWriter {
     /** Ends the current revision if it has any version, and returns the last completed revision. */
     long endCommand() {
         deletedRanges = null;
+        head.clear();
         if (changed) {
             storage.endRevision(currentRevision, sizes.endRevision());
             currentRevision++;

@@ -1,7 +1,8 @@
 package io.jangada.kv.internal.disk;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.kv.EventOrder;
-import io.jangada.kv.EventOrders;
 import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
@@ -13,6 +14,7 @@ import io.jangada.kv.internal.lease.SortedLeases;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.mvcc.StoreState;
 import io.jangada.kv.internal.record.CorruptionLatch;
+import io.jangada.kv.internal.record.EncodedVersion;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.RecordInput;
 import io.jangada.kv.internal.record.RecordOutput;
@@ -23,6 +25,7 @@ import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.ValueRecords;
 import io.jangada.kv.internal.record.VersionRecords;
 import io.jangada.kv.internal.record.WriteBuffer;
+import io.jangada.kv.store.StoreSnapshotHeader;
 
 import org.jspecify.annotations.Nullable;
 
@@ -39,8 +42,6 @@ public final class EngineStoreBuilder {
 
     private final StorageEngine engine;
     private final EngineMemory memory;
-    private final long revision;
-    private final long firstLoggedRevision;
     private final CorruptionLatch corruption = new CorruptionLatch();
     private final Records records = new Records(corruption);
     private final WriteBuffer buffer;
@@ -48,6 +49,8 @@ public final class EngineStoreBuilder {
     private final ValueRecords values;
     private final VersionRecords versionRecords;
     private final SizeAccounting sizes = new SizeAccounting(SizeAccounting.Totals.ZERO);
+    private @Nullable StoreSnapshotHeader header;
+    private long firstLoggedRevision;
     private @Nullable Key lastKey;
     private byte[] lastHead = {};
     private long nextId = 1;
@@ -56,33 +59,30 @@ public final class EngineStoreBuilder {
     private @Nullable RecordCursor orders;
     private @Nullable RecordCursor changes;
     private long nextSummary;
-    private Histories histories = Histories.NONE;
 
-    public EngineStoreBuilder(
-            StorageEngine engine, long cacheBytes, long revision, long compactRevision) {
+    public EngineStoreBuilder(StorageEngine engine, long cacheBytes) {
         if (!VersionStorage.isEmpty(engine)) {
             throw new IllegalArgumentException("the engine holds a store already");
         }
         this.engine = engine;
         this.memory = new EngineMemory(cacheBytes);
-        this.revision = revision;
-        this.firstLoggedRevision = Math.max(StoreState.FIRST_WRITE_REVISION, compactRevision);
-        this.nextSummary = firstLoggedRevision;
         this.buffer = new WriteBuffer(engine, memory.writeBufferBytes());
         this.buffered = buffer.over(engine);
         this.values = new ValueRecords(buffer);
         this.versionRecords = new VersionRecords(buffer, values);
     }
 
-    public void setHistories(Histories all) {
-        histories = all;
-        nextSummary = all.ceiling(firstLoggedRevision);
+    /** Call this before any method but {@link #add(EventOrder)}. */
+    public void start(StoreSnapshotHeader of) {
+        header = of;
+        firstLoggedRevision = Math.max(StoreState.FIRST_WRITE_REVISION, of.compactRevision());
+        nextSummary = of.histories().ceiling(firstLoggedRevision);
     }
 
     public void add(KeyValue version) {
-        StoredVersion replaced =
+        EncodedVersion replaced =
                 lastKey != null && lastKey.equals(version.key())
-                        ? records.version(version.key(), lastHead)
+                        ? new EncodedVersion(corruption).read(lastKey, lastHead)
                         : null;
         lastKey = version.key();
         lastHead = versionRecords.write(replaced, version, nextId++, VersionRecords.NO_SUMMARY);
@@ -106,15 +106,12 @@ public final class EngineStoreBuilder {
     }
 
     /**
-     * Indexes the changes and counts the versions. {@code revisions} receives the revision of each.
+     * Indexes and counts about {@code changesMax} changes, and returns whether more remain. {@code
+     * revisions} receives the revision of each.
      */
-    public SizeAccounting.Totals index(LongConsumer revisions) {
-        boolean _ = indexSome(revisions, Long.MAX_VALUE);
-        return sizes.totals();
-    }
-
-    /** Does a part of {@link #index} ahead of it, and returns whether more remains. */
-    public boolean indexSome(LongConsumer revisions, long changesMax) {
+    public boolean index(LongConsumer revisions, long changesMax) {
+        long revision = requireNonNull(header).revision();
+        Histories histories = header.histories();
         long done = 0;
         if (orders == null) {
             orders = cursor(Table.METADATA, Records.EVENT_ORDERS_START, Records.EVENT_ORDERS_END);
@@ -167,7 +164,7 @@ public final class EngineStoreBuilder {
         long events = 0;
         long lastPosition = -1;
         boolean swapped = false;
-        for (EventOrders.PlacedRun run : EventOrders.inKeyOrder(order.runs())) {
+        for (EventOrder.PlacedRun run : EventOrder.inKeyOrder(order.runs())) {
             for (long position = run.position();
                     position < run.position() + run.length();
                     position++) {
@@ -191,9 +188,12 @@ public final class EngineStoreBuilder {
         while (byKey.poll() != null) {
             events++;
         }
-        EventOrders.requireEvents(order, events);
+        if (events != order.size()) {
+            throw EventOrder.invalid(
+                    order.revision(), "has " + order.size() + " events, expected " + events);
+        }
         if (swapped) {
-            throw EventOrders.swapsVersions(order);
+            throw EventOrder.invalid(order.revision(), "swaps two versions of one key");
         }
     }
 
@@ -222,7 +222,18 @@ public final class EngineStoreBuilder {
         return count;
     }
 
-    public OpenedStorage open(StoreState state, SortedLeases leases) {
+    public OpenedStorage open(SortedLeases leases) {
+        Histories histories = requireNonNull(header).histories();
+        var state =
+                new StoreState(
+                        header.revision(),
+                        header.compactRevision(),
+                        0,
+                        header.full(),
+                        sizes.totals(),
+                        header.leaseKeeper(),
+                        header.leaseGrants(),
+                        leases.size());
         for (Lease lease : leases) {
             buffer.put(Table.METADATA, Records.leaseKey(lease.id()), Records.encode(lease));
             buffer.writeIfFull();

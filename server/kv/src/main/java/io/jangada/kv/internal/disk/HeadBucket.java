@@ -3,7 +3,7 @@ package io.jangada.kv.internal.disk;
 import io.jangada.kv.Key;
 import io.jangada.kv.Value;
 import io.jangada.kv.internal.record.CorruptionLatch;
-import io.jangada.kv.internal.record.Records;
+import io.jangada.kv.internal.record.EncodedVersion;
 import io.jangada.kv.internal.record.StoredVersion;
 
 import org.jspecify.annotations.Nullable;
@@ -39,7 +39,7 @@ final class HeadBucket {
     private static final VarHandle KEY_SIZE =
             MethodHandles.byteArrayViewVarHandle(char[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private static final Records RECORDS = new Records(new CorruptionLatch());
+    private static final CorruptionLatch CORRUPTION = new CorruptionLatch();
 
     static final HeadBucket EMPTY = new HeadBucket(new byte[0], new byte[0][], 0, 0);
 
@@ -97,9 +97,22 @@ final class HeadBucket {
         if ((used & (1 << entry)) == 0) {
             used |= 1 << entry;
         }
-        int at = start(entry);
         Value value = values[entry] == null ? null : Value.wrap(values[entry]);
-        return RECORDS.version(key, heads, at + HEADER_BYTES + key.size(), next(at), value);
+        return read(entry, key, new EncodedVersion(CORRUPTION)).decode(value);
+    }
+
+    /** Moves {@code head} to the newest version of {@code key}, if this bucket holds it. */
+    boolean tryRead(Key key, EncodedVersion head) {
+        int entry = find(key.array());
+        if (entry >= 0) {
+            read(entry, key, head);
+        }
+        return entry >= 0;
+    }
+
+    private EncodedVersion read(int entry, Key key, EncodedVersion head) {
+        int at = start(entry);
+        return head.read(key, heads, at + HEADER_BYTES + key.size(), next(at));
     }
 
     boolean hasValue(Key key) {

@@ -6,17 +6,16 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Range;
 import io.jangada.kv.internal.mvcc.Ranges;
-import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.record.PackedKeys;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
 import io.jangada.kv.internal.record.PairSizes;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.VersionIndex;
+import io.jangada.kv.store.ResultBudget;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Collections;
 import java.util.List;
 
 /**
@@ -28,11 +27,11 @@ public final class PairCollector {
 
     private final VersionStorage storage;
     private final VersionReader reader;
-    private final ResultMeter budget;
+    private final ResultBudget budget;
     private final boolean keysOnly;
 
-    /** The scan that finds the versions; null if they come from elsewhere. */
-    private final @Nullable RangeScan scan;
+    /** The scan that finds the versions. */
+    private final RangeScan scan;
 
     /** The heap in which a streamed list keeps its keys, which saves a second scan. */
     private final long keyBytesMax;
@@ -55,17 +54,13 @@ public final class PairCollector {
     private final PairSizes candidates;
 
     PairCollector(
-            VersionStorage storage,
-            VersionReader reader,
-            ResultMeter budget,
-            boolean keysOnly,
-            @Nullable RangeScan scan) {
+            VersionStorage storage, VersionReader reader, ResultBudget budget, RangeScan scan) {
         this.storage = storage;
         this.reader = reader;
         this.budget = budget;
-        this.keysOnly = keysOnly;
+        this.keysOnly = scan.range().keysOnly();
         this.scan = scan;
-        boolean scans = scan != null && !scan.range().keyRange().isSingleKey();
+        boolean scans = !scan.range().keyRange().isSingleKey();
         this.keyBytesMax =
                 scans ? Math.min(budget.freeKeyBytes(), reader.memory().readAheadBytes()) : 0;
         this.asksForKeyBytes = scans && budget.mayKeepKeys();
@@ -80,7 +75,7 @@ public final class PairCollector {
         counted.add((StoredVersion) version);
         if (packsKeys && budget.isStreaming()) {
             pack((StoredVersion) version);
-        } else if (scan != null && budget.isRescanning()) {
+        } else if (budget.isRescanning()) {
             list = null;
         } else if (list != null) {
             list.add((StoredVersion) version, budget.isStreaming());
@@ -127,7 +122,7 @@ public final class PairCollector {
     /** Adds a pair that the budget has not counted, as {@link #sortAndLimit} may yet drop it. */
     public void addCandidate(KeyVersion version) {
         candidates.add((StoredVersion) version);
-        int limit = Ranges.keysMax(requireNonNull(scan).range());
+        int limit = Ranges.keysMax(scan.range());
         long pairs = Math.min(candidates.count(), limit);
         if (list != null && budget.hasRoomToSort(pairs)) {
             list.addCandidate((StoredVersion) version);
@@ -154,7 +149,7 @@ public final class PairCollector {
             countSorted(list);
             return;
         }
-        int limit = Ranges.keysMax(requireNonNull(scan).range());
+        int limit = Ranges.keysMax(scan.range());
         if (candidates.count() <= limit) {
             counted = candidates;
         } else {
@@ -180,10 +175,9 @@ public final class PairCollector {
     }
 
     private RescannedVersions.Pages pages(VersionReader from) {
-        RangeScan repeated = requireNonNull(scan);
-        return repeated.range().sort().isByKey()
-                ? new KeyOrderPages(repeated, from)
-                : new SortedPages(repeated, from, budget.keysPerPass());
+        return scan.range().sort().isByKey()
+                ? new KeyOrderPages(scan, from)
+                : new SortedPages(scan, from, budget.keysPerPass());
     }
 
     private void countSorted(VersionList sorted) {
@@ -197,24 +191,11 @@ public final class PairCollector {
 
     /** Returns the list, which may pin {@code revision}. That must be readable by the caller. */
     public List<KeyValue> finish(long revision) {
-        if (!isStreamed()) {
+        if (!budget.isStreaming() || count() == 0) {
             return loadAll();
         }
         RevisionPin pin = storage.retain(revision);
         budget.addPin(pin);
-        return stream(pin);
-    }
-
-    /** Returns a list that pins nothing itself, and is readable while {@code pin} is open. */
-    public List<KeyValue> finishUnder(RevisionPin pin) {
-        return isStreamed() ? Collections.unmodifiableList(stream(pin)) : loadAll();
-    }
-
-    private boolean isStreamed() {
-        return budget.isStreaming() && count() > 0;
-    }
-
-    private StoredPairs stream(RevisionPin pin) {
         VersionReader pinned = storage.reader(pin);
         return new StoredPairs(index(pinned, pin), counted, pinned, pin);
     }
@@ -228,7 +209,7 @@ public final class PairCollector {
         }
         boolean keepsKeys = list.holdsAtMost(keyBytesMax);
         VersionList kept = list.through(pinned, keepsKeys);
-        return !keepsKeys && scan != null && scan.yieldsAdjacentKeys()
+        return !keepsKeys && scan.yieldsAdjacentKeys()
                 ? new AdjacentVersions(kept, scan, pinned)
                 : kept;
     }

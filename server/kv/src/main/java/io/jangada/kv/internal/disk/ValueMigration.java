@@ -104,7 +104,7 @@ final class ValueMigration {
 
         if (reached == null) {
             buffer.delete(Table.METADATA, Records.MIGRATION_KEY);
-            values.setPlacement(ValueRecords.Placement.BY_KEY);
+            values.setMigrating(false);
         } else {
             next = reached;
             saveProgress();

@@ -9,13 +9,14 @@ import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineReader;
 import io.jangada.kv.engine.Table;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.RevisionPin;
+import io.jangada.kv.internal.record.EncodedVersion;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.ValueRecords;
+import io.jangada.kv.store.ResultBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -100,6 +101,17 @@ public final class VersionReader {
             cache.fill(slot, seen, head);
         }
         return head;
+    }
+
+    /** Moves {@code head} to what {@link #newest} would return, for the writer that replaces it. */
+    public @Nullable EncodedVersion readNewest(Key key, EncodedVersion head) {
+        HeadBucket seen = cache.bucket(cache.slotOf(key));
+        if (seen.tryRead(key, head)) {
+            return head;
+        }
+        byte[] record =
+                cache.isAbsent(seen, key) ? null : engine.get(Table.KEYS, Records.headKey(key));
+        return record == null ? null : head.read(key, record);
     }
 
     /** Returns what {@link #get} would for each of these ascending keys, and caches none. */
@@ -238,7 +250,7 @@ public final class VersionReader {
      * Returns a version that the current command replaces, for its result. Where {@code budget}
      * allows that, the value stays on disk until it is used. Only the writer may call this.
      */
-    public KeyValue loadReplaced(KeyVersion version, ResultMeter budget) {
+    public KeyValue loadReplaced(KeyVersion version, ResultBudget budget) {
         StoredVersion stored = (StoredVersion) version;
         if (!budget.isStreaming() || stored.isInline()) {
             return load(stored);
@@ -337,18 +349,13 @@ public final class VersionReader {
         return new ChangeCursor(this, storage::completedRevision, revision);
     }
 
-    /** Starts a list of pairs for a result that counts against {@code budget}. */
-    public PairCollector collector(ResultMeter budget, boolean keysOnly) {
-        return new PairCollector(storage, this, budget, keysOnly, null);
-    }
-
     /**
      * Starts a list for the pairs that {@code range} finds at {@code revision} now. Later writes of
      * the current command do not change the list.
      */
-    public PairCollector collector(ResultMeter budget, Range range, long revision) {
+    public PairCollector collector(ResultBudget budget, Range range, long revision) {
         RangeScan scan = new RangeScan(range, storage.endOf(revision));
-        return new PairCollector(storage, this, budget, range.keysOnly(), scan);
+        return new PairCollector(storage, this, budget, scan);
     }
 
     public Iterable<KeyVersions> in(KeyRange keyRange) {

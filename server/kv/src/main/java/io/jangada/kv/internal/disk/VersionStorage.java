@@ -16,13 +16,13 @@ import io.jangada.kv.internal.mvcc.PinRegistry;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.StoreState;
 import io.jangada.kv.internal.record.CorruptionLatch;
+import io.jangada.kv.internal.record.EncodedVersion;
 import io.jangada.kv.internal.record.RecordCursor;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.Records.Commit;
 import io.jangada.kv.internal.record.Records.Position;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.internal.record.ValueRecords;
-import io.jangada.kv.internal.record.ValueRecords.Placement;
 import io.jangada.kv.internal.record.VersionRecords;
 import io.jangada.kv.internal.record.WriteBuffer;
 import io.jangada.kv.internal.salvage.DerivedKeyIndex;
@@ -139,7 +139,7 @@ public final class VersionStorage {
         byte[] moved = buffered.get(Table.METADATA, Records.MIGRATION_KEY);
         migration = moved == null ? null : ValueMigration.resume(this, buffer, moved);
         if (moved != null || !commit.usesFormat2()) {
-            values.setPlacement(Placement.MIGRATING);
+            values.setMigrating(true);
         }
         byte[] firstUncommitted = Position.startOf(committed.revision() + 1).key();
         RecordCursor uncommitted = reader.cursor(Table.CHANGES, firstUncommitted, null);
@@ -318,7 +318,7 @@ public final class VersionStorage {
      * @param replaced what {@link #reader} has just returned as the newest version of the key
      * @param discardedBytes what {@link #endRevision} gets if this is the revision's last change
      */
-    public void append(@Nullable StoredVersion replaced, KeyValue pair, long discardedBytes) {
+    public void append(@Nullable EncodedVersion replaced, KeyValue pair, long discardedBytes) {
         if (replaced == null && pair.isTombstone()) {
             throw corruption.missing("a key that is attached to a lease");
         }
@@ -491,9 +491,7 @@ public final class VersionStorage {
         try {
             collector.collect(floor, steps);
         } catch (EngineException failure) {
-            if (!failure.isCorruption()) {
-                throw failure;
-            }
+            failure.throwUnlessCorruption();
             holdCollector();
         }
     }
@@ -521,12 +519,10 @@ public final class VersionStorage {
         try {
             collector.addFreed(migration.step(bytes));
         } catch (EngineException failure) {
-            if (!failure.isCorruption()) {
-                throw failure;
-            }
+            failure.throwUnlessCorruption();
             return false;
         }
-        if (values.placement() == Placement.BY_KEY) {
+        if (!values.isMigrating()) {
             migration = null;
         }
         if (!awaitsCommit || buffer.isFull()) {

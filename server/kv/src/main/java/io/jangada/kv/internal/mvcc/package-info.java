@@ -1,4 +1,4 @@
-/** Pins, sizes and the limits of a result, which the storage and its readers share. */
+/** Pins and sizes, which the storage and its readers share. */
 @NullMarked
 package io.jangada.kv.internal.mvcc;
 

@@ -19,7 +19,7 @@ public final class CorruptionLatch {
 
     /** Returns a reader of {@code bytes} that records here if they cannot be decoded. */
     public RecordInput input(byte[] bytes, String what) {
-        return new RecordInput(bytes, 0, bytes.length, this, what);
+        return new RecordInput(bytes, this, what);
     }
 
     public EngineException record(String problem) {

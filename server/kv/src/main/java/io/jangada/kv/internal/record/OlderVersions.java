@@ -20,27 +20,24 @@ final class OlderVersions {
     /**
      * Garbage collection rewrites no head, so a head must not keep a value that it has replaced.
      */
-    static boolean canFollow(StoredVersion replaced) {
-        Value older = replaced.older();
-        return (replaced.valueSize() == 0 || !replaced.isInline())
-                && (older == null || older.size() < BYTES_MAX);
+    static boolean canFollow(EncodedVersion replaced) {
+        return (replaced.valueSize() == 0 || !Records.isInline(replaced.valueSize()))
+                && replaced.older().remaining() < BYTES_MAX;
     }
 
     /** Appends {@code replaced} and its own older versions to {@code newer}. */
-    static void put(RecordOutput out, KeyValue newer, long newerId, StoredVersion replaced) {
+    static void put(RecordOutput out, KeyValue newer, long newerId, EncodedVersion replaced) {
         long revisions = newer.modRevision() - replaced.modRevision();
-        out.putByte(Records.flags(replaced.previous(), replaced.lease()))
+        out.putByte(Records.flags(replaced.previous, replaced.lease()))
                 .putVarint(revisions)
-                .putZigZag(newerId - replaced.id() - revisions)
+                .putZigZag(newerId - replaced.id - revisions)
                 .putVarint(replaced.version())
                 .putZigZag(newer.createRevision() - replaced.createRevision())
                 .putVarint(replaced.valueSize());
         if (replaced.lease() != 0) {
             out.putLong(replaced.lease());
         }
-        if (replaced.previous() == Previous.NEXT) {
-            out.putBytes(requireNonNull(replaced.older()).array());
-        }
+        replaced.older().copyRestTo(out);
     }
 
     /** Decodes the version that follows {@code newer}. */

@@ -7,39 +7,22 @@ import io.jangada.kv.Value;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.record.PackedVersions.Numbers;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The live versions of a list, with their keys. Within a block, a key omits the prefix that it
- * shares with the key before. One thread appends, and any thread may read once it has finished.
+ * shares with the key before.
  */
-public final class PackedKeys implements VersionIndex {
-    private static final int BLOCK_SIZE = 32;
-
-    /** The header and padding of an array, and the reference to it. */
-    private static final long BLOCK_OVERHEAD_BYTES = 24;
+public final class PackedKeys extends PackedList<StoredVersion> implements VersionIndex {
 
     /** The tail, and the buffers that encode it or the blocks that a reader has decoded. */
     private static final long UNPACKED_VERSIONS = 4L * BLOCK_SIZE;
 
-    private record Block(int number, List<StoredVersion> versions) {}
-
     private final boolean findsValues;
-    private final List<byte[]> blocks = new ArrayList<>();
 
-    /** The versions after the last whole block. */
-    private final List<StoredVersion> tail = new ArrayList<>();
-
-    private long blockBytes;
     private int longestKeyBytes;
-
-    /** The block that was read last, as most reads are sequential. */
-    private volatile @Nullable Block decoded;
 
     /**
      * @param findsValues whether to keep what loading a value takes: its id and size, or the value
@@ -50,18 +33,14 @@ public final class PackedKeys implements VersionIndex {
     }
 
     /** The keys must ascend. */
+    @Override
     public void add(StoredVersion version) {
-        tail.add(version);
+        super.add(version);
         longestKeyBytes = Math.max(longestKeyBytes, version.key().size());
-        if (tail.size() == BLOCK_SIZE) {
-            blocks.add(encode(tail));
-            blockBytes += BLOCK_OVERHEAD_BYTES + blocks.getLast().length;
-            tail.clear();
-        }
     }
 
-    private byte[] encode(List<StoredVersion> versions) {
-        RecordOutput out = new RecordOutput(32 * BLOCK_SIZE);
+    @Override
+    void encode(List<StoredVersion> versions, RecordOutput out) {
         byte[] last = {};
         for (StoredVersion each : versions) {
             byte[] key = each.key().array();
@@ -81,11 +60,10 @@ public final class PackedKeys implements VersionIndex {
             }
             last = key;
         }
-        return out.toArray();
     }
 
-    private List<StoredVersion> decode(byte[] block) {
-        RecordInput in = new CorruptionLatch().input(block, "a block of a list");
+    @Override
+    List<StoredVersion> decode(RecordInput in) {
         List<StoredVersion> versions = new ArrayList<>(BLOCK_SIZE);
         byte[] key = {};
         while (in.hasRemaining()) {
@@ -111,31 +89,17 @@ public final class PackedKeys implements VersionIndex {
     }
 
     @Override
-    public int size() {
-        return blocks.size() * BLOCK_SIZE + tail.size();
-    }
-
-    @Override
     public Numbers numbers(int index) {
         return Numbers.of(version(index));
     }
 
     @Override
     public StoredVersion version(int index) {
-        int number = Objects.checkIndex(index, size()) / BLOCK_SIZE;
-        if (number == blocks.size()) {
-            return tail.get(index % BLOCK_SIZE);
-        }
-        Block block = decoded;
-        if (block == null || block.number != number) {
-            block = new Block(number, decode(blocks.get(number)));
-            decoded = block;
-        }
-        return block.versions.get(index % BLOCK_SIZE);
+        return get(index);
     }
 
     @Override
     public long heapBytes() {
-        return blockBytes + UNPACKED_VERSIONS * (SizeAccounting.OVERHEAD + longestKeyBytes);
+        return blockBytes() + UNPACKED_VERSIONS * (SizeAccounting.OVERHEAD + longestKeyBytes);
     }
 }

@@ -1,22 +1,13 @@
 package io.jangada.kv.internal.record;
 
-import org.jspecify.annotations.Nullable;
-
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The numbers and sizes of stored versions, without keys and values, in about 8 to 16 bytes each. A
- * block holds the differences between consecutive versions as varints. One thread appends, and any
- * thread may read once it has finished.
+ * block holds the differences between consecutive versions as varints.
  */
-public final class PackedVersions {
-
-    private static final int BLOCK_SIZE = 32;
-
-    /** The header and padding of an array, and the reference to it. */
-    private static final long BLOCK_OVERHEAD_BYTES = 24;
+public final class PackedVersions extends PackedList<PackedVersions.Numbers> {
 
     private static final long NUMBERS_BYTES = 72;
 
@@ -48,24 +39,10 @@ public final class PackedVersions {
         }
     }
 
-    private record Block(int number, List<Numbers> versions) {}
-
-    private final List<byte[]> blocks = new ArrayList<>();
-
-    /** The versions after the last whole block. */
-    private final List<Numbers> tail = new ArrayList<>();
-
-    /** The block that was read last, as most reads are sequential. */
-    private volatile @Nullable Block decoded;
-
-    public void add(Numbers version) {
-        tail.add(version);
-        if (tail.size() < BLOCK_SIZE) {
-            return;
-        }
-        RecordOutput out = new RecordOutput(16 * BLOCK_SIZE);
+    @Override
+    void encode(List<Numbers> versions, RecordOutput out) {
         Numbers last = Numbers.ZERO;
-        for (Numbers each : tail) {
+        for (Numbers each : versions) {
             out.putZigZag(each.id - last.id)
                     .putZigZag(each.modRevision - last.modRevision)
                     .putVarint(each.version == 0 ? 0 : each.modRevision - each.createRevision + 1)
@@ -75,29 +52,10 @@ public final class PackedVersions {
                     .putVarint(each.valueSize);
             last = each;
         }
-        blocks.add(out.toArray());
-        tail.clear();
     }
 
-    public int size() {
-        return blocks.size() * BLOCK_SIZE + tail.size();
-    }
-
-    public Numbers get(int index) {
-        int number = Objects.checkIndex(index, size()) / BLOCK_SIZE;
-        if (number == blocks.size()) {
-            return tail.get(index % BLOCK_SIZE);
-        }
-        Block block = decoded;
-        if (block == null || block.number != number) {
-            block = new Block(number, decode(blocks.get(number)));
-            decoded = block;
-        }
-        return block.versions.get(index % BLOCK_SIZE);
-    }
-
-    private static List<Numbers> decode(byte[] block) {
-        RecordInput in = new CorruptionLatch().input(block, "a block of a list");
+    @Override
+    List<Numbers> decode(RecordInput in) {
         List<Numbers> versions = new ArrayList<>(BLOCK_SIZE);
         Numbers last = Numbers.ZERO;
         while (in.hasRemaining()) {
@@ -120,13 +78,7 @@ public final class PackedVersions {
 
     /** About how much heap this takes, with one decoded block. */
     public long heapBytes() {
-        return encodedBytes()
-                + blocks.size() * BLOCK_OVERHEAD_BYTES
-                + (tail.size() + (blocks.isEmpty() ? 0 : BLOCK_SIZE)) * NUMBERS_BYTES;
-    }
-
-    /** The bytes of the encoded blocks. */
-    public long encodedBytes() {
-        return blocks.stream().mapToLong(block -> block.length).sum();
+        int unpacked = size() % BLOCK_SIZE + (size() < BLOCK_SIZE ? 0 : BLOCK_SIZE);
+        return blockBytes() + unpacked * NUMBERS_BYTES;
     }
 }

@@ -1,27 +1,33 @@
 package io.jangada.kv.internal.record;
 
+import io.jangada.kv.engine.EngineException;
+
 import java.util.Arrays;
 
 /** Reads what {@link RecordOutput} wrote, and never reads or allocates beyond the record. */
 public final class RecordInput {
 
-    private final byte[] bytes;
-    private final int end;
     private final CorruptionLatch corruption;
     private final String name;
+    private byte[] bytes;
     private int position;
+    private int end;
 
     /**
-     * Reads the record that lies from {@code start} up to {@code end}.
-     *
-     * @param corruption learns of it, under {@code name}, if it cannot be decoded
+     * @param corruption learns of the record, under {@code name}, if it cannot be decoded
      */
-    RecordInput(byte[] bytes, int start, int end, CorruptionLatch corruption, String name) {
-        this.bytes = bytes;
-        this.position = start;
-        this.end = end;
+    RecordInput(byte[] record, CorruptionLatch corruption, String name) {
+        this.bytes = record;
+        this.end = record.length;
         this.corruption = corruption;
         this.name = name;
+    }
+
+    /** Moves to the record that lies in {@code array} from {@code from} up to {@code to}. */
+    void reset(byte[] array, int from, int to) {
+        bytes = array;
+        position = from;
+        end = to;
     }
 
     int getByte() {
@@ -62,9 +68,35 @@ public final class RecordInput {
     }
 
     byte[] getBytes(int count) {
-        check(count <= end - position);
+        skip(count);
+        return copyLast(count);
+    }
+
+    void skip(int count) {
+        check(count <= remaining());
         position += count;
+    }
+
+    /** Copies the last {@code count} bytes that were read. */
+    byte[] copyLast(int count) {
         return Arrays.copyOfRange(bytes, position - count, position);
+    }
+
+    /** Copies the record from {@code start} to its end. */
+    byte[] copyFrom(int start) {
+        return Arrays.copyOfRange(bytes, start, end);
+    }
+
+    void copyRestTo(RecordOutput out) {
+        out.putBytes(bytes, position, remaining());
+    }
+
+    int position() {
+        return position;
+    }
+
+    int remaining() {
+        return end - position;
     }
 
     /** Reads the remaining bytes, of which there must be some. */
@@ -84,7 +116,11 @@ public final class RecordInput {
 
     void check(boolean wellFormed) {
         if (!wellFormed) {
-            throw corruption.record(name + " cannot be decoded");
+            throw malformed();
         }
+    }
+
+    private EngineException malformed() {
+        return corruption.record(name + " cannot be decoded");
     }
 }

@@ -54,9 +54,13 @@ public final class RecordOutput {
     }
 
     RecordOutput putBytes(byte[] source) {
-        reserve(source.length);
-        System.arraycopy(source, 0, bytes, size, source.length);
-        size += source.length;
+        return putBytes(source, 0, source.length);
+    }
+
+    RecordOutput putBytes(byte[] source, int from, int count) {
+        reserve(count);
+        System.arraycopy(source, from, bytes, size, count);
+        size += count;
         return this;
     }
 

@@ -222,14 +222,12 @@ public final class Records {
 
     /** Encodes a version and the older ones in its record. */
     public static byte[] encode(StoredVersion version) {
-        return putVersions(new RecordOutput(NUMBERS_BYTES), version).toArray();
-    }
-
-    static RecordOutput putVersions(RecordOutput out, StoredVersion first) {
-        putVersion(out, first, first.id(), first.previous(), first.value());
-        return first.previous() == Previous.NEXT
-                ? out.putBytes(requireNonNull(first.older()).array())
-                : out;
+        RecordOutput out = new RecordOutput(NUMBERS_BYTES);
+        putVersion(out, version, version.id(), version.previous(), version.value());
+        if (version.previous() == Previous.NEXT) {
+            out.putBytes(requireNonNull(version.older()).array());
+        }
+        return out.toArray();
     }
 
     /**
@@ -283,20 +281,7 @@ public final class Records {
     }
 
     public StoredVersion version(Key key, byte[] record) {
-        return version(key, record, 0, record.length, null);
-    }
-
-    /**
-     * Decodes the first version of the record that lies in {@code bytes} from {@code start} up to
-     * {@code end}.
-     *
-     * @param value its value, if the caller has it and the record does not
-     */
-    public StoredVersion version(Key key, byte[] bytes, int start, int end, @Nullable Value value) {
-        RecordInput in = new RecordInput(bytes, start, end, corruption, "a version of a key");
-        StoredVersion version = readVersion(in, key, value, true);
-        in.end();
-        return version;
+        return new EncodedVersion(corruption).read(key, record).decode(null);
     }
 
     /** The version after {@code newer} in its record of {@code KEYS}; null after the last one. */
@@ -313,37 +298,17 @@ public final class Records {
         return version;
     }
 
-    private static StoredVersion readVersion(
-            RecordInput in, Key key, @Nullable Value loaded, boolean withOlder) {
-        int flags = in.getByte();
-        Previous previous = previous(in, flags);
-        long id = in.getVarint();
-        long mod = in.getVarint();
-        long version = in.getVarint();
-        in.check(id > 0 && mod >= StoreState.FIRST_WRITE_REVISION);
-        long create = version == 0 ? 0 : mod - in.getVarint();
-        int size = version == 0 ? 0 : in.getSize();
-        long lease = lease(in, flags);
-        Value value = loaded;
-        if (isInline(size)) {
-            value = size == 0 ? Value.EMPTY : Value.wrap(in.getBytes(size));
-        }
-        Value older = withOlder && previous == Previous.NEXT ? Value.wrap(in.getRest()) : null;
-        return new StoredVersion(
-                key, id, create, mod, version, lease, size, previous, older, value);
-    }
-
     /** Encodes a {@link Change} without a summary. */
     static RecordOutput putChange(
             RecordOutput out,
             KeyValue pair,
             long id,
             Previous previous,
-            @Nullable StoredVersion replaced) {
+            @Nullable EncodedVersion replaced) {
         out.putVarint(pair.key().size()).putBytes(pair.key().array());
         putVersion(out, pair, id, previous, pair.value());
         if (replaced != null) {
-            out.putVarint(id - replaced.id())
+            out.putVarint(id - replaced.id)
                     .putVarint(pair.modRevision() - replaced.modRevision())
                     .putVarint(replaced.isTombstone() ? 0 : replaced.valueSize() + 1L);
         }
@@ -353,7 +318,7 @@ public final class Records {
     public Change change(Position position, byte[] record) {
         RecordInput in = corruption.input(record, "a change");
         Key key = Key.wrap(in.getBytes(in.getSize()));
-        StoredVersion version = readVersion(in, key, null, false);
+        StoredVersion version = new EncodedVersion(in).readFields(key).decode(null, null);
         in.check(version.modRevision() == position.revision);
         in.check(version.id() == position.slot || position.isCopy());
         StoredVersion replaced = null;

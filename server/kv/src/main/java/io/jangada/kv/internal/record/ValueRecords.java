@@ -24,31 +24,25 @@ public final class ValueRecords {
 
     public static final int ORDERED_BYTES_MAX = 4096;
 
-    /** Where the values between those limits lie. */
-    public enum Placement {
-        /** New ones under their keys, and each one of format 1 under its id or its key. */
-        MIGRATING,
-
-        BY_KEY
-    }
-
     /** The key of a value's record, and the place of its version in a list. */
     @SuppressWarnings("ArrayRecordComponent")
     private record Lookup(int index, byte[] key) {}
 
     private final WriteBuffer buffer;
-    private volatile Placement placement = Placement.BY_KEY;
+
+    /** While true, an ordered value of format 1 may lie under its id or under its key. */
+    private volatile boolean migrating;
 
     public ValueRecords(WriteBuffer buffer) {
         this.buffer = buffer;
     }
 
-    public Placement placement() {
-        return placement;
+    public boolean isMigrating() {
+        return migrating;
     }
 
-    public void setPlacement(Placement next) {
-        placement = next;
+    public void setMigrating(boolean next) {
+        migrating = next;
     }
 
     /** Whether a value of this size belongs under its key. */
@@ -81,7 +75,7 @@ public final class ValueRecords {
         if (ordered) {
             buffer.delete(Table.ORDERED_VALUES, keyByKey(version));
         }
-        if (ordered ? placement != Placement.BY_KEY : !version.isInline()) {
+        if (ordered ? migrating : !version.isInline()) {
             buffer.delete(Table.VALUES, Records.valueKey(version.id()));
         }
     }
@@ -92,7 +86,7 @@ public final class ValueRecords {
 
     /** Returns the value of a version that is not inline; null if it is missing. */
     public byte @Nullable [] get(EngineReader engine, StoredVersion version) {
-        if (isOrdered(version.valueSize()) && placement == Placement.BY_KEY) {
+        if (isOrdered(version.valueSize()) && !migrating) {
             return engine.get(Table.ORDERED_VALUES, keyByKey(version));
         }
         return orMoved(engine.get(Table.VALUES, Records.valueKey(version.id())), engine, version);
@@ -108,7 +102,7 @@ public final class ValueRecords {
 
     /** Returns what {@link #get} would for each version. It is fastest if their keys ascend. */
     public List<byte @Nullable []> getAll(EngineReader engine, List<StoredVersion> versions) {
-        boolean migrated = placement == Placement.BY_KEY;
+        boolean migrated = !migrating;
         List<Lookup> byKey = new ArrayList<>(versions.size());
         List<Lookup> byId = new ArrayList<>();
         boolean ascending = true;

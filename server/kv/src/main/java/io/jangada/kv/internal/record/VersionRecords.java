@@ -44,7 +44,7 @@ public final class VersionRecords {
      *     has if no other change follows, as is usual
      */
     public byte[] write(
-            @Nullable StoredVersion replaced, KeyValue pair, long id, long discardedBytes) {
+            @Nullable EncodedVersion replaced, KeyValue pair, long id, long discardedBytes) {
         Previous previous = Previous.NONE;
         if (replaced != null) {
             previous = OlderVersions.canFollow(replaced) ? Previous.NEXT : Previous.APART;
@@ -57,7 +57,7 @@ public final class VersionRecords {
         if (replaced != null && previous == Previous.APART) {
             // Before the head, as a reader that sees the new head looks for this record.
             byte[] key = Records.putHistoryKey(out, pair.key(), pair.modRevision(), id).take();
-            buffer.put(Table.KEYS, key, Records.putVersions(out, replaced).take());
+            buffer.put(Table.KEYS, key, replaced.toArray());
         }
         Records.putVersion(out, pair, id, previous, pair.value());
         if (replaced != null && previous == Previous.NEXT) {

@@ -124,9 +124,7 @@ public final class UnreadableValues {
             byte[] value = storage.values().get(storage.buffered(), version);
             return value != null && value.length == version.valueSize();
         } catch (EngineException failure) {
-            if (!failure.isCorruption()) {
-                throw failure;
-            }
+            failure.throwUnlessCorruption();
             return false;
         }
     }

@@ -40,6 +40,7 @@ public final class KeyOrderMerge {
 
     private final PriorityQueue<Run> runs = new PriorityQueue<>(1, ORDER);
     private final long revision;
+    private final long size;
 
     /** Moves {@code changes}, which must be at the first change of a revision, past the last. */
     public KeyOrderMerge(ChangeCursor changes) {
@@ -58,7 +59,13 @@ public final class KeyOrderMerge {
             last = change.key();
             changes.advance();
         }
+        size = position;
         runs.forEach(each -> each.cursor.shareReadAhead(runs.size()));
+    }
+
+    /** The number of changes in the revision. */
+    public long size() {
+        return size;
     }
 
     /** The next change; null after the last. */

@@ -9,7 +9,7 @@ import io.jangada.kv.internal.disk.KeyVersions;
 import io.jangada.kv.internal.disk.PairCollector;
 import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.internal.mvcc.Ranges;
-import io.jangada.kv.internal.mvcc.ResultMeter;
+import io.jangada.kv.store.ResultBudget;
 
 import java.util.List;
 
@@ -20,7 +20,7 @@ final class RangeSelection {
 
     private final RevisionView view;
     private final Range range;
-    private final ResultMeter budget;
+    private final ResultBudget budget;
     private final int limit;
     private final boolean byKey;
     private final PairCollector pairs;
@@ -30,7 +30,7 @@ final class RangeSelection {
 
     private long matches;
 
-    RangeSelection(RevisionView view, Range range, ResultMeter budget) {
+    RangeSelection(RevisionView view, Range range, ResultBudget budget) {
         this.view = view;
         this.range = range;
         this.budget = budget;

@@ -13,8 +13,8 @@ import io.jangada.kv.internal.disk.KeyVersions;
 import io.jangada.kv.internal.disk.PairCollector;
 import io.jangada.kv.internal.disk.VersionReader;
 import io.jangada.kv.internal.mvcc.KeyInterval;
-import io.jangada.kv.internal.mvcc.ResultMeter;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
+import io.jangada.kv.store.ResultBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +28,15 @@ public record RevisionView(VersionReader versions, long revision) {
      * Reads a range at this view's revision and reports {@code current} as the store's revision.
      * The result is empty if {@code budget} is exceeded.
      */
-    public Result.RangeResult range(Range range, long current, ResultMeter budget) {
+    public Result.RangeResult range(Range range, long current, ResultBudget budget) {
         return range(range, current, 0, budget);
     }
 
     /**
      * For a range in a write: keys that are garbage at {@code compacted} do not count as scanned.
      */
-    public Result.RangeResult range(Range range, long current, long compacted, ResultMeter budget) {
+    public Result.RangeResult range(
+            Range range, long current, long compacted, ResultBudget budget) {
         boolean isSingleKey = range.keyRange().isSingleKey();
         if (isSingleKey
                 && !range.countOnly()
@@ -54,7 +55,7 @@ public record RevisionView(VersionReader versions, long revision) {
     }
 
     /** Reads one key, which needs no selection. It counts against the budget as in a walk. */
-    private List<KeyValue> get(Range range, long compacted, ResultMeter budget) {
+    private List<KeyValue> get(Range range, long compacted, ResultBudget budget) {
         KeyVersions history = versions.get(range.keyRange().key());
         KeyVersion live = history == null ? null : liveVersion(history);
         boolean isScanned = live != null || (history != null && history.isRetained(compacted));

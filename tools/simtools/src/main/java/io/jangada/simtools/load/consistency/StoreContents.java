@@ -41,7 +41,7 @@ record StoreContents(
                     List.copyOf(((Result.RangeResult) store.range(oldest)).kvs()),
                     events(snapshot),
                     List.copyOf(store.leases()),
-                    snapshot.leaseKeeper(),
+                    snapshot.header().leaseKeeper(),
                     store.leaseGrants(),
                     database.auth().state());
         }
@@ -49,10 +49,10 @@ record StoreContents(
 
     private static List<KeyValue> events(StoreSnapshot snapshot) {
         List<KeyValue> events = new ArrayList<>();
-        for (List<KeyValue> next = snapshot.nextRevision();
-                !next.isEmpty();
-                next = snapshot.nextRevision()) {
-            events.addAll(next);
+        for (KeyValue next; (next = snapshot.nextByRevision()) != null; ) {
+            if (next.modRevision() >= snapshot.compactRevision()) {
+                events.add(next);
+            }
         }
         events.sort(Comparator.comparingLong(KeyValue::modRevision).thenComparing(KeyValue::key));
         return events;

@@ -1,11 +1,13 @@
-package io.jangada.database.internal.engine;
+package io.jangada.database.internal.salvage;
 
 import io.jangada.database.internal.codec.DecodedCommand;
-import io.jangada.kv.EventOrder;
+import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
+import io.jangada.kv.engine.EngineDirectory;
 import io.jangada.kv.engine.StorageEngine;
 import io.jangada.kv.engine.WriteBatch;
+import io.jangada.kv.internal.salvage.DerivedKeyIndex;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreBuilder;
@@ -16,14 +18,15 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.Iterator;
-import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Copies a store into an engine, in small steps, while commands continue. It copies a snapshot, and
- * then applies the commands that came after it. Owned by the apply thread.
+ * One attempt to copy a damaged store into a new engine, in small steps, while commands continue.
+ * It reads all versions of a snapshot before it writes any, so that a futile attempt takes no disk
+ * space. It then copies them, and applies the commands that came after. Owned by the apply thread.
  */
-public final class StoreCopy implements AutoCloseable {
+final class StoreCopy implements AutoCloseable {
 
     /** What a version, a lease or a command counts besides its bytes, as in the quota. */
     private static final int ITEM_BYTES = 256;
@@ -36,13 +39,24 @@ public final class StoreCopy implements AutoCloseable {
 
     private static final int CHANGES_INDEXED_AT_ONCE = 16;
 
-    private record Queued(DecodedCommand command, int encodedBytes) {}
+    /** The tables that an attempt reads besides the values. None reads a compacted value. */
+    enum Tables {
+        KEYS_AND_CHANGES,
+        CHANGES,
 
-    private final StorageEngine engine;
+        /** This puts the events within each past revision into key order. */
+        KEYS
+    }
+
+    final Tables tables;
+    final StorageEngine engine;
+    private final @Nullable DerivedKeyIndex index;
+    private final StoreSnapshot trial;
     private final StoreSnapshot source;
     private final Iterator<Lease> leases;
     private final StoreBuilder builder;
-    private final ArrayDeque<Queued> queue = new ArrayDeque<>();
+    private final ArrayDeque<DecodedCommand> queue = new ArrayDeque<>();
+    private boolean readable;
     private boolean eventOrdersCopied;
     private boolean versionsCopied;
     private long queuedBytes;
@@ -52,44 +66,45 @@ public final class StoreCopy implements AutoCloseable {
 
     private @Nullable CompletableFuture<Void> flush;
 
-    /** Starts to copy {@code source} into an empty engine. */
-    public StoreCopy(StoreSnapshot source, StorageEngine engine, long cacheBytes) {
-        this.engine = engine;
-        this.source = source;
+    StoreCopy(Store store, Tables tables, EngineDirectory directory, long cacheBytes) {
+        this.tables = tables;
+        this.engine = directory.create();
+        this.index =
+                tables == Tables.CHANGES ? new DerivedKeyIndex(store, directory.create()) : null;
+        this.source = index == null ? store.snapshot() : index.snapshot();
+        this.trial = source.reopen();
+        this.eventOrdersCopied = tables == Tables.KEYS;
         this.leases = source.leases().iterator();
-        this.builder =
-                new StoreBuilder(
-                        engine,
-                        cacheBytes,
-                        source.revision(),
-                        source.compactRevision(),
-                        source.isFull());
-        builder.histories(source.histories());
-        builder.leaseKeeper(source.leaseKeeper());
-        builder.leaseGrants(source.leaseGrants());
+        this.builder = new StoreBuilder(engine, cacheBytes).start(source.header());
     }
 
-    public StorageEngine engine() {
-        return engine;
-    }
-
-    /** Leaves the events within each revision in key order, which reads no change. */
-    public void skipEventOrders() {
-        eventOrdersCopied = true;
-    }
-
-    /** Queues a command that is being applied to the old store. */
-    public void enqueue(DecodedCommand command, int encodedBytes) {
-        queue.add(new Queued(command, encodedBytes));
-        queuedBytes += encodedBytes + ITEM_BYTES;
-    }
-
-    public long queuedBytes() {
+    /** Queues a command that is being applied to the old store, and returns the queue's bytes. */
+    long enqueue(DecodedCommand command) {
+        queue.add(command);
+        queuedBytes += command.encodedBytes() + ITEM_BYTES;
         return queuedBytes;
     }
 
     /** Does about {@code bytes} of work, and returns whether the new store has caught up. */
-    public boolean step(long bytes) {
+    boolean step(long bytes) {
+        return (index == null || index.step(bytes)) && readNext(bytes) && write(bytes);
+    }
+
+    /** Returns whether all versions were read. */
+    private boolean readNext(long bytes) {
+        for (long done = 0; !readable && done < bytes; ) {
+            KeyValue version = trial.next();
+            readable = version == null;
+            done += version == null ? 0 : bytesOf(version);
+        }
+        return readable;
+    }
+
+    private static long bytesOf(KeyValue version) {
+        return (long) ITEM_BYTES + version.key().size() + version.value().size();
+    }
+
+    private boolean write(long bytes) {
         long done = 0;
         while (done < bytes && target == null) {
             done += copyNext();
@@ -106,13 +121,9 @@ public final class StoreCopy implements AutoCloseable {
 
     private long copyNext() {
         if (!eventOrdersCopied) {
-            List<KeyValue> events = source.nextRevision();
-            eventOrdersCopied = events.isEmpty();
-            EventOrder order = EventOrder.of(events);
-            if (order != null) {
-                builder.add(order);
-            }
-            return (long) EVENT_BYTES * events.size();
+            long events = source.readEventOrder(builder::add);
+            eventOrdersCopied = events == 0;
+            return EVENT_BYTES * events;
         }
         if (leases.hasNext()) {
             builder.add(leases.next());
@@ -128,12 +139,12 @@ public final class StoreCopy implements AutoCloseable {
             return (long) CHANGES_INDEXED_AT_ONCE * INDEXED_CHANGE_BYTES;
         }
         builder.add(version);
-        return (long) ITEM_BYTES + version.key().size() + version.value().size();
+        return bytesOf(version);
     }
 
     private long applyNext(Store store) {
-        Queued next = queue.remove();
-        CommandApplier.applyTo(store, next.command(), next.encodedBytes(), ResultBudget.none());
+        DecodedCommand next = queue.remove();
+        next.applyTo(store, ResultBudget.none());
         queuedBytes -= next.encodedBytes() + ITEM_BYTES;
         return (long) next.encodedBytes() + ITEM_BYTES;
     }
@@ -142,7 +153,7 @@ public final class StoreCopy implements AutoCloseable {
      * Flushes the copy in the background, so that its activation has little left to wait for, and
      * returns whether that is done.
      */
-    public boolean pollFlush() {
+    boolean pollFlush() {
         if (flush == null) {
             flush = engine.flush();
         }
@@ -154,16 +165,14 @@ public final class StoreCopy implements AutoCloseable {
     }
 
     /** Whether only the flush is left. */
-    public boolean isWaiting() {
+    boolean isWaiting() {
         return queue.isEmpty() && flush != null && !flush.isDone();
     }
 
     /** Returns the new store, which must have caught up with {@code original}. */
-    public DatabaseEngine finish(Store original) {
-        Store store = target;
-        if (store == null) {
-            throw new IllegalStateException("the store is not copied yet");
-        }
+    DatabaseEngine finish(Store original) {
+        closeIndex();
+        Store store = Objects.requireNonNull(target);
         Check.that(
                 store.revision() == original.revision()
                         && store.compactRevision() == original.compactRevision()
@@ -173,9 +182,16 @@ public final class StoreCopy implements AutoCloseable {
         return new DatabaseEngine(engine, store);
     }
 
+    private void closeIndex() {
+        if (index != null) {
+            index.close();
+        }
+    }
+
     /** Abandons the copy and deletes the engine. */
     @Override
     public void close() {
+        closeIndex();
         source.close();
         engine.close();
     }

@@ -1,14 +1,15 @@
-package io.jangada.database.internal.snapshot;
+package io.jangada.kv.store;
 
 import io.jangada.kv.Histories;
 
 /**
- * The header record of a store snapshot.
+ * All of a store snapshot but its leases, its versions and the order of their events.
  *
+ * @param compactRevision -1 if the store was never compacted
  * @param full whether the quota alarm is raised
  * @param leaseKeeper the id of the current {@link io.jangada.kv.LeaseKeeper}; 0 before the first
  * @param leaseGrants how many leases were ever granted
- * @param leases the number of lease records that follow
+ * @param leases the number of leases
  */
 public record StoreSnapshotHeader(
         long revision,
@@ -20,7 +21,7 @@ public record StoreSnapshotHeader(
         Histories histories) {
 
     /** Whether there is lease state, which needs format version 2. */
-    boolean hasLeases() {
+    public boolean hasLeases() {
         return leaseKeeper != 0 || leaseGrants != 0 || leases != 0;
     }
 }
