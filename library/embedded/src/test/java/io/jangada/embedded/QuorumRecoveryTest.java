@@ -196,8 +196,13 @@ final class QuorumRecoveryTest extends ClusterTestBase {
         ClusterRecord record = Objects.requireNonNull(new LibraryDirectory(directory).readRecord());
         NewCluster next = new NewCluster(77, _ -> record.initialConfiguration());
         assertThat(
-                        Recovery.forceNewCluster(
-                                failing, record.expectedIdentity(), next, Limits.DEFAULT, null))
+                        Recovery.open(
+                                failing,
+                                record.expectedIdentity(),
+                                true,
+                                Limits.DEFAULT,
+                                next,
+                                null))
                 .isInstanceOf(RecoveryResult.Refused.class);
     }
 }

@@ -563,9 +563,9 @@ public final class VirtualCluster {
         RecoveryResult recovery;
         if (forcing) {
             NewCluster next = new NewCluster(8, _ -> Members.of(id));
-            recovery = Recovery.forceNewCluster(disk, identity, next, limits, machine::open);
+            recovery = Recovery.open(disk, identity, true, limits, next, machine::open);
         } else if (durable) {
-            recovery = Recovery.open(disk, identity, alone, limits, machine::open);
+            recovery = Recovery.open(disk, identity, alone, limits, null, machine::open);
         } else {
             recovery = Recovery.open(disk, identity, alone, limits);
         }

@@ -143,7 +143,7 @@ final class SimVolume {
                     new NewCluster(
                             choice.bits(), new ForcedCluster(record, urls).create().members());
             RecoveryResult forced =
-                    Recovery.forceNewCluster(disk, identity(), cluster, LIMITS, database::position);
+                    Recovery.open(disk, identity(), true, LIMITS, cluster, database::position);
             if (forced instanceof RecoveryResult.Recovered) {
                 record =
                         record.withClusterId(cluster.clusterId())
@@ -160,7 +160,8 @@ final class SimVolume {
         if (wasForced && !forceNewCluster) {
             record = record.withMode(ClusterRecord.Mode.KEPT, record.knownMembers());
         }
-        return Recovery.open(disk, identity(), record.isOnlyMember(), LIMITS, database::position);
+        return Recovery.open(
+                disk, identity(), record.isOnlyMember(), LIMITS, null, database::position);
     }
 
     /**

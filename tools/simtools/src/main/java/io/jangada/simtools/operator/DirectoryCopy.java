@@ -165,7 +165,7 @@ record DirectoryCopy(SimDisk disk, MemoryEngineDirectory engines, @Nullable Fork
             try (DurableDatabase database = new DurableDatabase(engines.copy(), 1 << 16)) {
                 UnconfirmedTail tail = UnconfirmedTail.read(forced);
                 RecoveryResult recovery =
-                        Recovery.forceNewCluster(forced, identity, alone, limits, database::open);
+                        Recovery.open(forced, identity, true, limits, alone, database::open);
                 ViolationError.require(
                         recovery instanceof RecoveryResult.Recovered,
                         "FK6",

@@ -60,7 +60,7 @@ public final class Recovery {
         this.openMachine = openMachine;
         this.disk = disk;
         this.expected = expected;
-        this.alone = alone;
+        this.alone = alone || newCluster != null;
         this.limits = limits;
         this.newCluster = newCluster;
     }
@@ -77,48 +77,38 @@ public final class Recovery {
      *     and reported as suspect
      */
     public static RecoveryResult open(Disk disk, Identity expected, boolean alone, Limits limits) {
-        return new Recovery(disk, expected, alone, limits, null, null).run();
+        return open(disk, expected, alone, limits, null, null);
     }
 
     /**
-     * Like {@link #open(Disk, Identity, boolean, Limits)}, for a member with a {@code
-     * DurableStateMachine}. A checkpoint that the machine does not reach counts as a lost snapshot.
+     * Like {@link #open(Disk, Identity, boolean, Limits)}, with two options.
      *
-     * @param openMachine usually {@code machine::open}. It is called at most once, when the
-     *     directory is locked and has the expected identity. If it throws, this method closes
-     *     {@code disk} and passes the exception on. The caller closes the machine in any case
+     * <p>{@code newCluster} makes a member whose cluster has permanently lost its quorum the only
+     * member of a new cluster. All its entries count as committed, and an entry with the new
+     * configuration is appended in a new term. Suspect entries are truncated, because no peer is
+     * left to resend them. The identity file records the new cluster id before anything else
+     * changes, and is marked complete once the log holds the new configuration. After a crash in
+     * between, only a start with {@code newCluster} succeeds, and completes the change. If that is
+     * already complete and {@code expected} names the previous cluster, nothing is forced.
+     *
+     * @param openMachine opens a {@code DurableStateMachine}; null for a machine in memory. It is
+     *     called at most once, when the directory is locked and has the expected identity. If it
+     *     throws, this method closes {@code disk} and passes the exception on. The caller closes
+     *     the machine in any case. A checkpoint that the machine does not reach counts as a lost
+     *     snapshot, and a new cluster continues from a machine that is ahead of the log
      */
     public static RecoveryResult open(
             Disk disk,
             Identity expected,
             boolean alone,
             Limits limits,
-            Supplier<? extends MachinePosition> openMachine) {
-        return new Recovery(disk, expected, alone, limits, null, openMachine).run();
-    }
-
-    /**
-     * Recovers the directory of a member whose cluster has permanently lost its quorum, and makes
-     * it the only member of a new cluster. All its entries count as committed, and an entry with
-     * the new configuration is appended in a new term. Suspect entries are truncated, because no
-     * peer is left to resend them.
-     *
-     * <p>The identity file records the new cluster id before anything else changes, and is marked
-     * complete once the log holds the new configuration. After a crash in between, {@link #open}
-     * refuses and this method completes the change. If the change is already complete and {@code
-     * expected} names the previous cluster, this method behaves like {@link #open}.
-     *
-     * @param openMachine as for {@link #open(Disk, Identity, boolean, Limits, Supplier)}, or null
-     *     for a machine in memory. If the machine has applied entries that the log lacks, the new
-     *     cluster continues from the machine's state
-     */
-    public static RecoveryResult forceNewCluster(
-            Disk disk,
-            Identity expected,
-            NewCluster newCluster,
-            Limits limits,
+            @Nullable NewCluster newCluster,
             @Nullable Supplier<? extends MachinePosition> openMachine) {
-        return new Recovery(disk, expected, true, limits, newCluster, openMachine).run();
+        try {
+            return openOrThrow(disk, expected, alone, limits, newCluster, openMachine);
+        } catch (StartRefusedException refused) {
+            return new RecoveryResult.Refused(String.valueOf(refused.getMessage()));
+        }
     }
 
     /**
@@ -138,7 +128,7 @@ public final class Recovery {
 
     /**
      * Makes a stopped member refuse every start but one that forces a new cluster, which then gets
-     * {@code clusterId}. To recovery it looks as if {@link #forceNewCluster} had been interrupted.
+     * {@code clusterId}. To recovery it looks as if such a start had been interrupted.
      */
     public static void requireForce(Disk disk, long clusterId) throws IOException {
         try {
@@ -153,11 +143,7 @@ public final class Recovery {
     }
 
     /**
-     * Like the methods above, but a refusal is an exception. Internal to Jangada, whose products
-     * choose a remedy by the reason that it carries.
-     *
-     * @param newCluster null unless a new cluster is to be forced
-     * @param openMachine null unless the state machine is durable
+     * Like {@link #open}, but a refusal is an exception, by whose reason a caller chooses a remedy.
      */
     public static RecoveryResult.Recovered openOrThrow(
             Disk disk,
@@ -166,23 +152,8 @@ public final class Recovery {
             Limits limits,
             @Nullable NewCluster newCluster,
             @Nullable Supplier<? extends MachinePosition> openMachine)
-            throws IOException {
-        return new Recovery(
-                        disk,
-                        expected,
-                        alone || newCluster != null,
-                        limits,
-                        newCluster,
-                        openMachine)
-                .openOrClose();
-    }
-
-    private RecoveryResult run() {
-        try {
-            return openOrClose();
-        } catch (StartRefusedException refused) {
-            return new RecoveryResult.Refused(String.valueOf(refused.getMessage()));
-        }
+            throws StartRefusedException {
+        return new Recovery(disk, expected, alone, limits, newCluster, openMachine).openOrClose();
     }
 
     private RecoveryResult.Recovered openOrClose() throws StartRefusedException {

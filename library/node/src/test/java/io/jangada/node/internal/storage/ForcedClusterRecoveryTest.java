@@ -42,11 +42,12 @@ final class ForcedClusterRecoveryTest {
     }
 
     private static RecoveryResult force(Disk disk, long clusterId) {
-        return Recovery.forceNewCluster(
+        return Recovery.open(
                 disk,
                 WalHarness.IDENTITY,
-                new NewCluster(clusterId, _ -> ONE),
+                true,
                 WalHarness.LIMITS,
+                new NewCluster(clusterId, _ -> ONE),
                 null);
     }
 
@@ -242,11 +243,12 @@ final class ForcedClusterRecoveryTest {
                         NEW, SELF, 0x1234567890abcdefL, WalHarness.IDENTITY.initialCluster());
         RecoveryResult.Recovered found =
                 recovered(
-                        Recovery.forceNewCluster(
+                        Recovery.open(
                                 disk,
                                 second,
-                                new NewCluster(0xe3e3L, _ -> ONE),
+                                true,
                                 WalHarness.LIMITS,
+                                new NewCluster(0xe3e3L, _ -> ONE),
                                 null));
         assertThat(found.identity().clusterId()).isEqualTo(0xe3e3L);
         assertThat(found.log().last()).isEqualTo(14);

@@ -99,6 +99,7 @@ class SharedLogDamageTest {
                                 WalHarness.IDENTITY,
                                 true,
                                 WalHarness.LIMITS,
+                                null,
                                 () -> new DurableStateMachine.Position(2, 1)))
                 .isInstanceOf(RecoveryResult.Recovered.class);
     }

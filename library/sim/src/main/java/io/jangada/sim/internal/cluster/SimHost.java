@@ -309,9 +309,7 @@ public final class SimHost<R> {
     private RecoveryResult open(Disk opened, @Nullable Supplier<Position> machine) {
         Identity identity = world.identity(id, memberRandom.bits());
         boolean alone = world.hasSoleMember || (world.setup().voters() == 1 && number == 0);
-        return machine == null
-                ? Recovery.open(opened, identity, alone, world.setup().limits())
-                : Recovery.open(opened, identity, alone, world.setup().limits(), machine);
+        return Recovery.open(opened, identity, alone, world.setup().limits(), null, machine);
     }
 
     private void crashMachineStorage(boolean powerCut) {
