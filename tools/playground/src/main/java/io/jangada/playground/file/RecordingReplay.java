@@ -56,7 +56,7 @@ final class RecordingReplay implements Replay.Listener {
 
     static RecordingReplay run(Recording.Found recording, TimelineBuilder timeline) {
         RecordingReplay replay = new RecordingReplay(timeline);
-        var _ = Replay.run(recording, replay, replay::onCore);
+        var _ = Replay.run(recording, replay);
         return replay;
     }
 
@@ -68,7 +68,8 @@ final class RecordingReplay implements Replay.Listener {
         return differences;
     }
 
-    private void onCore(Raft raft) {
+    @Override
+    public void core(Raft raft) {
         core = raft;
         narrator.reset(raft);
         addFrame(raft, "The recorder saves the member's state", List.of(), null);

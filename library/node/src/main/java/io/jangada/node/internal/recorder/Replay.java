@@ -14,7 +14,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Replays a flight recorder {@link Recording} on a fresh Raft core, and checks that the core
@@ -28,6 +27,9 @@ public final class Replay {
          * its steps are reported without being executed and have no outputs.
          */
         void half(Recording.Half half);
+
+        /** Follows {@link #half} if that has a usable state. The listener must not step it. */
+        default void core(Raft raft) {}
 
         /**
          * Called after each step.
@@ -49,33 +51,19 @@ public final class Replay {
     public record End(Status status, List<PeerStatus> peers, Bytes state) {}
 
     private final Listener listener;
-    private final Consumer<Raft> onCore;
     private final ArrayDeque<Long> draws = new ArrayDeque<>();
     private @Nullable Raft raft;
     private boolean broken;
     private Recording.@Nullable Half older;
     private long now;
 
-    private Replay(Listener listener, Consumer<Raft> onCore) {
+    private Replay(Listener listener) {
         this.listener = listener;
-        this.onCore = onCore;
     }
 
     /** Replays all of {@code recording}. Returns null if its last half has no usable state. */
     public static @Nullable End run(Recording.Found recording, Listener listener) {
-        return run(recording, listener, core -> {});
-    }
-
-    /**
-     * Like {@link #run(Recording.Found, Listener)}, for a listener that also reads the core's
-     * state.
-     *
-     * @param onCore receives the core of each half that has a usable state, after {@link
-     *     Listener#half} and before the first step. The caller must not step it.
-     */
-    public static @Nullable End run(
-            Recording.Found recording, Listener listener, Consumer<Raft> onCore) {
-        Replay replay = new Replay(listener, onCore);
+        Replay replay = new Replay(listener);
         recording.halves().forEach(replay::replayHalf);
         Raft raft = replay.raft;
         if (raft == null) {
@@ -94,7 +82,7 @@ public final class Replay {
         compare(half, before);
         older = half;
         if (raft != null) {
-            onCore.accept(raft);
+            listener.core(raft);
         }
         for (Recording.Step step : half.steps()) {
             replayStep(step);

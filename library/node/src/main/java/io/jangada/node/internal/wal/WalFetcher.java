@@ -159,27 +159,33 @@ public final class WalFetcher {
             return;
         }
         chunk.flip();
-        ParseStop stop = parse(request, runs, offset);
-        if (request.payloads.isEmpty() && stop.reason != StopReason.ENOUGH) {
-            if (stop.reason == StopReason.PLACEHOLDER) {
-                salvage(request, runs.getFirst(), () -> {}); // Recovery has reported it.
-                return;
-            }
-            if (stop.reason == StopReason.CORRUPT || isAtEndOfFile()) {
-                String what =
-                        "%s at offset %d: entry %d is corrupt"
-                                .formatted(file, stop.offset, request.first);
-                salvage(
-                        request,
-                        runs.getFirst(),
-                        () -> wal.fail(what, new IOException("checksum mismatch")));
-                return;
-            }
-            read(request, runs, stop.offset, stop.bytes);
-            return;
+        int stop = parse(request, runs, offset);
+        if (request.payloads.isEmpty() && stop >= 0) {
+            onFirstEntryMissing(request, runs, stop, offset);
+        } else {
+            request.finish();
+            wal.listener().due(Lane.FETCH);
         }
-        request.finish();
-        wal.listener().due(Lane.FETCH);
+    }
+
+    /** The record at {@code offset} is not wholly in the chunk, or is no intact entry. */
+    private void onFirstEntryMissing(
+            Request request, List<WalEntryIndex.Run> runs, int offset, int start) {
+        WalEntryIndex.Run run = runs.getFirst();
+        WalRecordHeader header =
+                WalRecordHeader.read(chunk, offset - start, offset, wal.storageId(), run.number());
+        boolean isFirst = header != null && header.index() == request.first;
+        int bytes = header != null && isFirst ? header.end() - offset : WalRecordHeader.BYTES;
+        if (header != null && isFirst && header.type().kind() == null) {
+            salvage(request, run, () -> {}); // A placeholder, which recovery has reported.
+        } else if (offset - start + bytes > chunk.limit() && chunk.limit() == requestedBytes) {
+            read(request, runs, offset, Math.max(bytes, READ_BYTES));
+        } else {
+            String what =
+                    "%s at offset %d: entry %d is corrupt"
+                            .formatted(FileLayout.segmentFile(run.number()), offset, request.first);
+            salvage(request, run, () -> wal.fail(what, new IOException("checksum mismatch")));
+        }
     }
 
     /**
@@ -227,78 +233,47 @@ public final class WalFetcher {
         return intact;
     }
 
-    /** Whether the last read hit the end of the file. */
-    private boolean isAtEndOfFile() {
-        return chunk.limit() < requestedBytes;
-    }
-
-    private enum StopReason {
-        ENOUGH,
-        END_OF_BUFFER,
-        /** The record stands for an entry of a corrupt last batch. */
-        PLACEHOLDER,
-        CORRUPT
-    }
-
-    /** Where parsing stopped, and how many bytes must be read from there to continue. */
-    private record ParseStop(StopReason reason, int offset, int bytes) {}
-
-    private ParseStop parse(Request request, List<WalEntryIndex.Run> runs, int start) {
+    /**
+     * Adds the entries of the chunk, which was read from {@code start}. Returns the offset of the
+     * record at which it could not go on, or -1 if the request needs no further one.
+     */
+    private int parse(Request request, List<WalEntryIndex.Run> runs, int start) {
         long number = runs.getFirst().number();
-        for (WalEntryIndex.Run run : runs) {
-            if (run.number() != number) {
-                break;
-            }
-            int offset = Math.max(run.offset(), start);
+        for (int i = 0; i < runs.size() && runs.get(i).number() == number; i++) {
+            int offset = Math.max(runs.get(i).offset(), start);
             WalRecordHeader header;
             do {
-                if (offset - start + WalRecordHeader.BYTES > chunk.limit()) {
-                    return new ParseStop(StopReason.END_OF_BUFFER, offset, READ_BYTES);
-                }
                 header =
                         WalRecordHeader.read(
                                 chunk, offset - start, offset, wal.storageId(), number);
                 if (header == null) {
-                    return new ParseStop(StopReason.CORRUPT, offset, 0);
+                    return offset;
                 }
-                ParseStop stop = collect(request, header, start);
-                if (stop != null) {
-                    return stop;
+                if (header.index() == request.next() && !request.wants(header.length())) {
+                    return -1;
+                }
+                if (header.index() >= request.first && !tryAdd(request, header, start)) {
+                    return offset;
                 }
                 offset = header.end();
-            } while (header.index() < run.last());
+            } while (header.index() < runs.get(i).last());
         }
-        return new ParseStop(StopReason.ENOUGH, start, 0);
+        return -1;
     }
 
-    /**
-     * Adds the record to the request if it belongs there; returns null if parsing should continue.
-     */
-    private @Nullable ParseStop collect(Request request, WalRecordHeader header, int start) {
-        if (header.index() < request.first) {
-            return null;
-        }
-        if (header.index() != request.next()) {
-            return new ParseStop(StopReason.CORRUPT, header.offset(), 0);
-        }
+    /** Adds the record if it is the request's next entry, and lies intact in the chunk. */
+    private boolean tryAdd(Request request, WalRecordHeader header, int start) {
         Payload.Kind kind = header.type().kind();
-        if (kind == null) {
-            return new ParseStop(StopReason.PLACEHOLDER, header.offset(), 0);
-        }
-        if (!request.wants(header.length())) {
-            return new ParseStop(StopReason.ENOUGH, header.offset(), 0);
-        }
-        int total = WalRecordHeader.recordBytes(header.length());
         int at = header.payloadOffset() - start;
-        if (at - WalRecordHeader.BYTES + total > chunk.limit()) {
-            return new ParseStop(
-                    StopReason.END_OF_BUFFER, header.offset(), Math.max(total, READ_BYTES));
+        if (header.index() != request.next()
+                || kind == null
+                || header.end() - start > chunk.limit()
+                || FileLayout.crc(chunk, at, header.length())
+                        != chunk.getInt(at + header.length())) {
+            return false;
         }
-        if (FileLayout.crc(chunk, at, header.length()) != chunk.getInt(at + header.length())) {
-            return new ParseStop(StopReason.CORRUPT, header.offset(), 0);
-        }
-        Bytes bytes = Bytes.copyOf(chunk.slice(at, header.length()));
-        request.add(header.term(), new Payload(kind, bytes));
-        return null;
+        request.add(
+                header.term(), new Payload(kind, Bytes.copyOf(chunk.slice(at, header.length()))));
+        return true;
     }
 }
