@@ -41,6 +41,14 @@ public final class DynamicThreshold {
         return true;
     }
 
+    /**
+     * Takes {@code bytes} for one of this holder's queues, which has {@code queuedBytes}. Queue and
+     * holder together may hold only as much as is free, so a busy queue leaves room for the others.
+     */
+    public boolean tryReserve(long bytes, long queuedBytes) {
+        return tryTake(bytes, 2 * bytes + queuedBytes + bytes);
+    }
+
     /** Takes bytes that cannot be refused. */
     public void take(long bytes) {
         release(-bytes);

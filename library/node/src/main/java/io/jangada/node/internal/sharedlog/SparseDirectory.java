@@ -13,9 +13,9 @@ import java.nio.file.Path;
 
 /** A real directory of sparse files, whose descriptors come from a shared cache. */
 final class SparseDirectory extends DirectoryDisk {
-    private final DescriptorCache descriptors;
+    private final GroupFiles descriptors;
 
-    SparseDirectory(Path directory, DescriptorCache descriptors) throws IOException {
+    SparseDirectory(Path directory, GroupFiles descriptors) throws IOException {
         super(directory);
         this.descriptors = descriptors;
         // Whoever wrote a boot had made the directory's name durable before.

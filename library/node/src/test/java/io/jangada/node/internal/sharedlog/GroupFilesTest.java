@@ -35,9 +35,9 @@ import java.util.stream.Stream;
 class GroupFilesTest {
     @Test
     void closesTheLeastRecentlyUsedFileAfterItsUse(@TempDir Path root) throws IOException {
-        DescriptorCache cache = new DescriptorCache(1);
-        DescriptorCache.Handle first = cache.acquire(Files.createFile(root.resolve("a")));
-        DescriptorCache.Handle second = cache.acquire(Files.createFile(root.resolve("b")));
+        GroupFiles cache = new GroupFiles(1);
+        GroupFiles.Handle first = cache.acquire(Files.createFile(root.resolve("a")));
+        GroupFiles.Handle second = cache.acquire(Files.createFile(root.resolve("b")));
         second.close();
         assertThat(first.file.size()).isZero();
 

@@ -1,11 +1,11 @@
 package io.jangada.transport.internal.connection;
 
+import io.jangada.node.internal.budget.DynamicThreshold;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.protocol.PeerProtocol;
-import io.jangada.transport.internal.socket.QueueBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ final class SendQueue {
     private volatile long queuedBytes;
 
     /** Null unless the connection is shared with other groups. */
-    private @Nullable QueueBudget budget;
+    private @Nullable DynamicThreshold budget;
 
     // Also read without the lock, to avoid encoding a frame that would be dropped.
     private volatile boolean open;
@@ -122,10 +122,10 @@ final class SendQueue {
     }
 
     /** Also charges the frames to {@code shared}. The queue must be closed, or open early. */
-    synchronized void setBudget(@Nullable QueueBudget shared) {
+    synchronized void setBudget(@Nullable DynamicThreshold shared) {
         budget = shared;
         if (shared != null) {
-            shared.reserve(queuedBytes);
+            shared.take(queuedBytes);
         }
     }
 

@@ -3,12 +3,12 @@ package io.jangada.transport.internal.mux;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.jangada.node.internal.advice.LogText;
+import io.jangada.node.internal.budget.DynamicThreshold;
 import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.handshake.RateLimitedLog;
-import io.jangada.transport.internal.socket.QueueBudget;
 import io.jangada.transport.internal.socket.ShadedPeerSockets;
 
 import java.lang.System.Logger;
@@ -80,8 +80,8 @@ final class LinkContext {
         return budgetBytes() - freeBytes.get();
     }
 
-    QueueBudget newBudget() {
-        return new QueueBudget(freeBytes);
+    DynamicThreshold newBudget() {
+        return new DynamicThreshold(freeBytes);
     }
 
     Metadata hello(ConnectionType type) {

@@ -1,8 +1,8 @@
 package io.jangada.transport.internal.mux;
 
 import io.grpc.Status;
+import io.jangada.node.internal.budget.DynamicThreshold;
 import io.jangada.raft.Malformed;
-import io.jangada.transport.internal.socket.QueueBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ abstract class LinkEnd {
     static final long DELIVERY_NANOS_MAX = 10_000_000;
 
     final LinkContext context;
-    final QueueBudget budget;
+    final DynamicThreshold budget;
 
     private final ArrayDeque<Packet> outbox = new ArrayDeque<>();
     private final LinkedHashSet<Sender> blocked = new LinkedHashSet<>();
@@ -46,7 +46,7 @@ abstract class LinkEnd {
         void onReady();
     }
 
-    LinkEnd(LinkContext context, QueueBudget budget) {
+    LinkEnd(LinkContext context, DynamicThreshold budget) {
         this.context = context;
         this.budget = budget;
     }
@@ -156,7 +156,7 @@ abstract class LinkEnd {
             served = null;
             outbox.add(packet);
             outboxBytes += packet.heapBytes();
-            budget.reserve(packet.heapBytes());
+            budget.take(packet.heapBytes());
             queueFlush();
         }
     }

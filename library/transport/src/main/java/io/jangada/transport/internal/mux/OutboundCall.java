@@ -1,12 +1,12 @@
 package io.jangada.transport.internal.mux;
 
 import io.grpc.Status;
+import io.jangada.node.internal.budget.DynamicThreshold;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.socket.OutboundStream;
-import io.jangada.transport.internal.socket.QueueBudget;
 import io.jangada.transport.internal.socket.StreamListener;
 import io.jangada.transport.internal.socket.StreamOpener;
 
@@ -115,7 +115,7 @@ final class OutboundCall implements OutboundStream, LinkEnd.Sender {
 
     /** May be called on any thread. */
     @Override
-    public QueueBudget budget() {
+    public DynamicThreshold budget() {
         return Objects.requireNonNull(link).budget;
     }
 

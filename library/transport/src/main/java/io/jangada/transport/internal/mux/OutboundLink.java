@@ -2,13 +2,13 @@ package io.jangada.transport.internal.mux;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.jangada.node.internal.budget.DynamicThreshold;
 import io.jangada.node.internal.wire.ConnectionType;
 import io.jangada.raft.Malformed;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
 import io.jangada.transport.internal.connection.OutboundConnection;
 import io.jangada.transport.internal.socket.GrpcVersions;
-import io.jangada.transport.internal.socket.QueueBudget;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,7 @@ final class OutboundLink {
 
     final Address address;
     final ConnectionType type;
-    final QueueBudget budget;
+    final DynamicThreshold budget;
 
     private final LinkContext context;
 

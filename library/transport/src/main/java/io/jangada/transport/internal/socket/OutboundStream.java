@@ -1,5 +1,6 @@
 package io.jangada.transport.internal.socket;
 
+import io.jangada.node.internal.budget.DynamicThreshold;
 import io.jangada.transport.internal.codec.StreamMessage;
 
 import org.jspecify.annotations.Nullable;
@@ -17,7 +18,7 @@ public interface OutboundStream {
     void cancel(String reason);
 
     /** The account of an accepted stream's send queue; null unless groups share the connection. */
-    default @Nullable QueueBudget budget() {
+    default @Nullable DynamicThreshold budget() {
         return null;
     }
 }

@@ -2,9 +2,9 @@ package io.jangada.transport.internal.connection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.budget.DynamicThreshold;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.internal.codec.EncodedFrame;
-import io.jangada.transport.internal.socket.QueueBudget;
 
 import org.junit.jupiter.api.Test;
 
@@ -39,7 +39,7 @@ class SendQueueTest {
         assertThat(offer(600)).isEqualTo(SendQueue.OfferResult.DROPPED);
 
         AtomicLong freeBytes = new AtomicLong(1 << 20);
-        queue.setBudget(new QueueBudget(freeBytes));
+        queue.setBudget(new DynamicThreshold(freeBytes));
         queue.open();
         assertThat(offer(600)).isEqualTo(SendQueue.OfferResult.QUEUED);
         assertThat(queue.pollBatch().frames()).hasSize(2);
