@@ -6,7 +6,10 @@ import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -34,6 +37,9 @@ public final class EntryCodec {
     private static final int RECORD_CODECS = 4;
     private static final int USE_CODEC = 5;
 
+    private static final VarHandle LONGS =
+            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private EntryCodec() {}
 
     /** Returns the payload of a whole proposal, with a copy of {@code command}. */
@@ -54,10 +60,9 @@ public final class EntryCodec {
      */
     public static Payload encode(
             ServerId member, long boot, long sequence, boolean session, byte[] entry) {
-        ByteBuffer.wrap(entry)
-                .putLong(member.value())
-                .putLong(boot)
-                .putLong(session ? sequence | IN_SESSION : sequence);
+        LONGS.set(entry, 0, member.value());
+        LONGS.set(entry, Long.BYTES, boot);
+        LONGS.set(entry, 2 * Long.BYTES, session ? sequence | IN_SESSION : sequence);
         return new Payload(Payload.Kind.COMMAND, Bytes.owned(entry));
     }
 
