@@ -6,8 +6,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
 
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.PutRequest;
@@ -19,7 +17,6 @@ import io.jangada.frontend.log.UserText;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -116,8 +113,6 @@ public final class RequestSummary {
                 addTxn(txn, "", true);
                 addTxn(txn, "", false);
             }
-            case Struct page when page.containsFields("key") ->
-                    addKey("list", "", base64(page, "key"), base64(page, "range_end"));
             case StandbyPromoteRequest promote ->
                     details.addProperty("mode", promote.getForce() ? "FORCED" : "PLANNED");
             case Message other -> {
@@ -208,17 +203,6 @@ public final class RequestSummary {
         String text = AuditText.of(key);
         keyCharacters += text.length();
         return text;
-    }
-
-    /** The console's own calls have no message types. */
-    private static ByteString base64(Struct request, String field) {
-        String text =
-                request.getFieldsOrDefault(field, Value.getDefaultInstance()).getStringValue();
-        try {
-            return ByteString.copyFrom(Base64.getDecoder().decode(text));
-        } catch (IllegalArgumentException _) {
-            return ByteString.EMPTY;
-        }
     }
 
     /** Ids are hexadecimal, as the command line prints them. Zero means none. */

@@ -85,7 +85,7 @@ record ClusterState(
      * @param clockMillis a monotonic clock
      * @param reads Range calls
      * @param writes Put, DeleteRange and Txn calls
-     * @param requestLatency of those calls, while a console was open
+     * @param requestLatency of those calls
      */
     record Counters(
             long clockMillis,

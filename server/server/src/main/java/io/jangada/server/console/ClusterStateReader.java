@@ -7,7 +7,6 @@ import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
-import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.store.Store;
 import io.jangada.node.VersionSupport;
 import io.jangada.raft.Members;
@@ -27,7 +26,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -44,8 +42,6 @@ public final class ClusterStateReader {
     /**
      * What the cluster view needs besides the services.
      *
-     * @param names returns a member's name, or an empty string
-     * @param auth supplies the current users and roles
      * @param sessions the logins that this console has taken
      * @param refusedPeers supplies the members whose data directories this one refuses
      */
@@ -53,8 +49,6 @@ public final class ClusterStateReader {
             PeerReports peers,
             ClusterEventHistory timeline,
             DurationHistogram fsyncLatency,
-            Function<ServerId, String> names,
-            Supplier<AuthStore> auth,
             ConsoleSessions sessions,
             Supplier<Set<ServerId>> refusedPeers) {}
 
@@ -82,7 +76,7 @@ public final class ClusterStateReader {
         Store store = replica.store();
         // Until it has caught up, a member may not know that authentication is enabled.
         boolean knowsUsers = replica.hasCaughtUp();
-        CallerAccess access = CallerAccess.of(call.callerOrNull(), sources.auth().get().state());
+        CallerAccess access = CallerAccess.of(call.callerOrNull(), replica.auth().state());
         return new ClusterState(
                 Long.toHexString(replica.clusterId()),
                 replica.clusterVersion(),
@@ -114,7 +108,11 @@ public final class ClusterStateReader {
         if (!configuration.all().contains(self)) {
             entries.add(
                     new MemberView.MemberInfo(
-                            self, sources.names().apply(self), List.of(), List.of(), true));
+                            self,
+                            replica.memberView().attributes().name(self),
+                            List.of(),
+                            List.of(),
+                            true));
         }
         // Status has no URLs, so they are shown only where MemberList is served.
         boolean showUrls = replica.hasCaughtUp() && !executor.isLearner();
@@ -160,7 +158,7 @@ public final class ClusterStateReader {
                 calls.startedCalls(KVGrpc.getPutMethod())
                         + calls.startedCalls(KVGrpc.getDeleteRangeMethod())
                         + calls.startedCalls(KVGrpc.getTxnMethod()),
-                calls.keyValueLatency().readAndKeepMeasuring(),
+                calls.keyValueLatency().totals(),
                 sources.fsyncLatency().totals());
     }
 
@@ -170,7 +168,7 @@ public final class ClusterStateReader {
                 event.timeMillis(),
                 event.kind(),
                 event.member().toString(),
-                sources.names().apply(event.member()),
+                replica.memberView().attributes().name(event.member()),
                 event.number());
     }
 }

@@ -4,7 +4,6 @@ import com.google.protobuf.Struct;
 
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
-import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.jangadapb.ActivityGrpc;
 import io.jangada.api.jangadapb.AdminGrpc;
@@ -16,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 
 /**
  * The calls that the console's page may make. All of them pass the checks of the API, so the same
@@ -51,9 +49,14 @@ public final class ConsoleApi {
                     "top",
                     ActivityGrpc.getTopMethod());
 
-    /** The console's own calls, each with its equivalent in the API. */
-    static final Map<String, MethodDescriptor<?, ?>> OWN_CALLS =
-            Map.of("state", MaintenanceGrpc.getStatusMethod());
+    /**
+     * The console's own call has the name of the status, so that it is checked and counted alike.
+     */
+    static final MethodDescriptor<Struct, Struct> STATE =
+            MaintenanceGrpc.getStatusMethod().toBuilder(
+                            ProtoUtils.marshaller(Struct.getDefaultInstance()),
+                            ProtoUtils.marshaller(Struct.getDefaultInstance()))
+                    .build();
 
     private ConsoleApi() {}
 
@@ -73,7 +76,8 @@ public final class ConsoleApi {
         Map<String, ServiceMethod> methods = new HashMap<>();
         ClusterStateReader state = new ClusterStateReader(sources, services, gatewayEnabled);
         methods.put(
-                ConsoleRoutes.API_PATH + "state", services.guard(ownCall("state", state::read)));
+                ConsoleRoutes.API_PATH + "state",
+                services.guard(ServiceMethod.of(STATE, state::read)));
         for (String call : gatewayEnabled ? GATEWAY_CALLS : List.of(LOGIN)) {
             methods.put(
                     ConsoleRoutes.API_PATH + call,
@@ -94,17 +98,5 @@ public final class ConsoleApi {
                 .filter(each -> each.name().equals(method.getFullMethodName()))
                 .findAny()
                 .orElseThrow();
-    }
-
-    /**
-     * Gives a call of the console the name of its equivalent in the API. The checks decide by that
-     * name, so they check and count the two alike.
-     */
-    private static ServiceMethod ownCall(
-            String name, BiConsumer<Struct, StreamObserver<Struct>> call) {
-        MethodDescriptor<?, ?> equivalent = Objects.requireNonNull(OWN_CALLS.get(name), name);
-        MethodDescriptor.Marshaller<Struct> marshaller =
-                ProtoUtils.marshaller(Struct.getDefaultInstance());
-        return ServiceMethod.of(equivalent.toBuilder(marshaller, marshaller).build(), call);
     }
 }

@@ -107,8 +107,9 @@ public final class Services {
         return audit;
     }
 
-    /** Writes the metrics of the audit log and of slow requests, as far as those are on. */
-    public void writeLogMetrics(PrometheusWriter out) {
+    /** Writes the metrics of the calls, and of the logs that are on. */
+    public void writeMetrics(PrometheusWriter out) {
+        callCounter.write(out);
         if (audit != null) {
             audit.write(out);
         }

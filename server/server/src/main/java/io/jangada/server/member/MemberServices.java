@@ -176,8 +176,6 @@ final class MemberServices implements AutoCloseable {
                                     peerReports,
                                     state.timeline,
                                     walWriteLatency,
-                                    state.attributes::name,
-                                    state.store.database()::auth,
                                     state.tokens.sessions(),
                                     lifecycle.bootGuard()::refusedPeers));
         } catch (StartupException refused) {
@@ -282,8 +280,7 @@ final class MemberServices implements AutoCloseable {
                                 ::write,
                         new BackupMetrics(this::backupStatus)::write,
                         new StandbyMetrics(replica.standby().follower()::status)::write,
-                        services::writeLogMetrics,
-                        services.callCounter()::write));
+                        services::writeMetrics));
     }
 
     private @Nullable BackupUploader backupUploader() {

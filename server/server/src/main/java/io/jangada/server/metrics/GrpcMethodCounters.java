@@ -52,7 +52,7 @@ public final class GrpcMethodCounters implements CallObserver {
     private final ClientVersionCounters versions;
 
     /** Null unless the method reads or writes keys. */
-    private final @Nullable OnDemandLatency keyValueLatency;
+    private final @Nullable DurationHistogram keyValueLatency;
 
     /** Null if etcd does not time the method. */
     private final @Nullable Durations durations;
@@ -83,7 +83,7 @@ public final class GrpcMethodCounters implements CallObserver {
             MethodDescriptor<?, ?> method,
             boolean measuresLatency,
             ClientVersionCounters versions,
-            OnDemandLatency keyValueLatency) {
+            DurationHistogram keyValueLatency) {
         String type = requestType(method);
         this.isUnary = method.getType() == MethodDescriptor.MethodType.UNARY;
         this.measuresLatency = measuresLatency;
@@ -163,7 +163,7 @@ public final class GrpcMethodCounters implements CallObserver {
         if (measuresLatency) {
             latency.record(elapsedNanos);
         }
-        if (keyValueLatency != null && keyValueLatency.isMeasuring()) {
+        if (keyValueLatency != null) {
             keyValueLatency.record(elapsedNanos);
         }
     }

@@ -15,7 +15,8 @@ public final class GrpcMetrics {
     private final Map<String, GrpcMethodCounters> methods = new TreeMap<>();
     private final ClientVersionCounters versions = new ClientVersionCounters();
 
-    private final OnDemandLatency keyValueLatency = new OnDemandLatency(System::nanoTime);
+    /** From 0.125 ms to 16 s. */
+    private final DurationHistogram keyValueLatency = DurationHistogram.exponential(0.000_125, 18);
 
     /**
      * Creates the counters of every method in advance.
@@ -43,7 +44,7 @@ public final class GrpcMetrics {
     }
 
     /** Returns the latency of ranges, puts, deletes and transactions together, for the console. */
-    public OnDemandLatency keyValueLatency() {
+    public DurationHistogram keyValueLatency() {
         return keyValueLatency;
     }
 

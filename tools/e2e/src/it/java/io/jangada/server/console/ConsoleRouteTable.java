@@ -16,8 +16,7 @@ public final class ConsoleRouteTable {
         for (String call : ConsoleApi.GATEWAY_CALLS) {
             methods.put(ConsoleRoutes.API_PATH + call, gateway.get("/v3/" + call));
         }
-        ConsoleApi.OWN_CALLS.forEach((call, equivalent) ->
-                methods.put(ConsoleRoutes.API_PATH + call, equivalent.getFullMethodName()));
+        methods.put(ConsoleRoutes.API_PATH + "state", ConsoleApi.STATE.getFullMethodName());
         ConsoleApi.GRPC_CALLS.forEach((call, method) ->
                 methods.put(ConsoleRoutes.API_PATH + call, method.getFullMethodName()));
         return methods;

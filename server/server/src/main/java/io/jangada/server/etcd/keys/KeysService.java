@@ -21,7 +21,6 @@ import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.store.KeyTree;
 import io.jangada.kv.store.KeyTreePage;
-import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.RequestMapper;
 import io.jangada.server.etcd.rpc.ResponseMapper;
@@ -30,7 +29,6 @@ import io.jangada.server.etcd.state.EtcdError;
 import org.jspecify.annotations.Nullable;
 
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Lists and measures one level of keys. A call reads one page, and checks permissions anew. */
@@ -39,47 +37,14 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
     public void list(KeyListRequest request, StreamObserver<KeyListResponse> out) {
         requireNotNegative("limit", request.getLimit());
         CallContext call = CallContext.current();
-        start(
-                request.getSerializable(),
-                out,
-                () ->
-                        listResponse(
-                                read(
-                                        call.caller(),
-                                        request.getPrefix(),
-                                        request.getDelimiter(),
-                                        request.getRevision(),
-                                        tree ->
-                                                tree.list(
-                                                        window(
-                                                                request.getStart(),
-                                                                request.getEnd()),
-                                                        request.getRevision(),
-                                                        request.getLimit(),
-                                                        call::hasEnded))));
+        start(request.getSerializable(), out, () -> readList(call, request));
     }
 
     @Override
     public void usage(KeyUsageRequest request, StreamObserver<KeyUsageResponse> out) {
         requireNotNegative("start_revision", request.getStartRevision());
         CallContext call = CallContext.current();
-        start(
-                request.getSerializable(),
-                out,
-                () ->
-                        usageResponse(
-                                read(
-                                        call.caller(),
-                                        request.getPrefix(),
-                                        request.getDelimiter(),
-                                        request.getRevision(),
-                                        tree ->
-                                                tree.usage(
-                                                        window(
-                                                                request.getStart(),
-                                                                request.getEnd()),
-                                                        request.getRevision(),
-                                                        request.getStartRevision()))));
+        start(request.getSerializable(), out, () -> readUsage(call, request));
     }
 
     private <T extends MessageLite> void start(
@@ -91,12 +56,7 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
         }
     }
 
-    private KeyTreePage read(
-            Caller caller,
-            ByteString prefix,
-            ByteString delimiter,
-            long revision,
-            Function<KeyTree, @Nullable KeyTreePage> query) {
+    private KeyTree treeOf(Caller caller, ByteString prefix, ByteString delimiter, long revision) {
         requireNotNegative("revision", revision);
         if (delimiter.size() > 1) {
             throw invalid("delimiter must have at most one byte, had " + delimiter.size());
@@ -107,11 +67,16 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
             EtcdError.throwIfRefused(executor.checkAuthenticated(caller));
             throw EtcdError.of(Refusal.PERMISSION_DENIED).exception();
         }
-        Store store = executor.replica().store();
-        KeyTreePage page =
-                query.apply(new KeyTree(store, parent, RequestMapper.key(delimiter), readable));
+        return new KeyTree(
+                executor.replica().store(), parent, RequestMapper.key(delimiter), readable);
+    }
+
+    /**
+     * @param page null if the store lacks the revision
+     */
+    private KeyTreePage require(@Nullable KeyTreePage page, long revision) {
         if (page == null) {
-            boolean compacted = revision <= store.revision();
+            boolean compacted = revision <= executor.replica().store().revision();
             throw EtcdError.of(compacted ? Refusal.COMPACTED : Refusal.FUTURE_REVISION).exception();
         }
         return page;
@@ -123,7 +88,12 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
                 : RequestMapper.keyRange(start, end);
     }
 
-    private KeyListResponse listResponse(KeyTreePage page) {
+    private KeyListResponse readList(CallContext call, KeyListRequest request) {
+        long revision = request.getRevision();
+        KeyTree tree = treeOf(call.caller(), request.getPrefix(), request.getDelimiter(), revision);
+        KeyRange window = window(request.getStart(), request.getEnd());
+        KeyTreePage page =
+                require(tree.list(window, revision, request.getLimit(), call::hasEnded), revision);
         var response = KeyListResponse.newBuilder().setHeader(executor.header());
         for (KeyTreePage.Entry entry : page.entries()) {
             var listed =
@@ -142,7 +112,12 @@ public record KeysService(RequestExecutor executor) implements KeysGrpc.AsyncSer
         return response.setRevision(page.revision()).setNext(bytes(page.next())).build();
     }
 
-    private KeyUsageResponse usageResponse(KeyTreePage page) {
+    private KeyUsageResponse readUsage(CallContext call, KeyUsageRequest request) {
+        long revision = request.getRevision();
+        KeyTree tree = treeOf(call.caller(), request.getPrefix(), request.getDelimiter(), revision);
+        KeyRange window = window(request.getStart(), request.getEnd());
+        KeyTreePage page =
+                require(tree.usage(window, revision, request.getStartRevision()), revision);
         var response = KeyUsageResponse.newBuilder().setHeader(executor.header());
         for (KeyTreePage.Entry entry : page.entries()) {
             response.addEntries(

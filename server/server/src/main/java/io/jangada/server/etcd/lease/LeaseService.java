@@ -82,10 +82,8 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
     @Override
     public StreamObserver<LeaseKeepAliveRequest> leaseKeepAlive(
             StreamObserver<LeaseKeepAliveResponse> out) {
-        return OpenCalls.startStream(
-                out,
-                KeepAliveStream.STREAM_BYTES,
-                () -> new KeepAliveStream(executor, renewals, out));
+        OpenCalls.admit(KeepAliveStream.STREAM_BYTES);
+        return new KeepAliveStream(executor, renewals, out);
     }
 
     @Override

@@ -89,11 +89,10 @@ public final class ReflectionService {
                         .build();
         return ServiceMethod.ofStream(
                 method,
-                out ->
-                        OpenCalls.startStream(
-                                out,
-                                CallMemory.INCLUDED_BYTES,
-                                () -> reflection.get().new ReflectionStream(out)));
+                out -> {
+                    OpenCalls.admit(CallMemory.INCLUDED_BYTES);
+                    return reflection.get().new ReflectionStream(out);
+                });
     }
 
     private void add(FileDescriptor file) {

@@ -1,14 +1,11 @@
 package io.jangada.server.etcd.rpc;
 
 import io.grpc.Status;
-import io.grpc.stub.StreamObserver;
 import io.jangada.api.etcdserverpb.WatchProgressRequest;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
-
-import java.util.function.Supplier;
 
 /** Admits the calls that may stay open without progress; see {@link MemoryKind#STREAMS}. */
 public final class OpenCalls {
@@ -24,18 +21,15 @@ public final class OpenCalls {
     private OpenCalls() {}
 
     /**
-     * Starts the current call's stream of requests, or ends the call if there is no room for it.
+     * Lets the current call stay open, or throws its status if there is no room for it.
      *
-     * @param extraBytes what the service keeps for the stream
+     * @param extraBytes what the service keeps for the call
      */
-    public static <Q> StreamObserver<Q> startStream(
-            StreamObserver<?> out, long extraBytes, Supplier<StreamObserver<Q>> stream) {
+    public static void admit(long extraBytes) {
         CallContext call = CallContext.current();
-        if (call.memory().tryStayOpen(extraBytes)) {
-            return stream.get();
+        if (!call.memory().tryStayOpen(extraBytes)) {
+            throw noRoom(call).asRuntimeException();
         }
-        out.onError(noRoom(call).asRuntimeException());
-        return new IgnoredRequests<>();
     }
 
     /** Returns the error of a call or a watcher for which there is no room. */
@@ -44,16 +38,5 @@ public final class OpenCalls {
         return Status.RESOURCE_EXHAUSTED.withDescription(
                 "etcdserver: watch, lock and election calls take %d bytes of this member's memory, and its leases and other calls leave no more; use another member, or %s"
                         .formatted(account.usedBytes(MemoryKind.STREAMS), account.advice()));
-    }
-
-    private static final class IgnoredRequests<Q> implements StreamObserver<Q> {
-        @Override
-        public void onNext(Q request) {}
-
-        @Override
-        public void onError(Throwable cause) {}
-
-        @Override
-        public void onCompleted() {}
     }
 }

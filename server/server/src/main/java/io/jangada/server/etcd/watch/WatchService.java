@@ -29,9 +29,7 @@ public record WatchService(
 
     @Override
     public StreamObserver<WatchRequest> watch(StreamObserver<WatchResponse> out) {
-        return OpenCalls.startStream(
-                out,
-                CallContext.current().isJson() ? JSON_STREAM_BYTES : STREAM_BYTES,
-                () -> new WatchStream(executor, dispatcher, limits, activity, out));
+        OpenCalls.admit(CallContext.current().isJson() ? JSON_STREAM_BYTES : STREAM_BYTES);
+        return new WatchStream(executor, dispatcher, limits, activity, out);
     }
 }
