@@ -1,5 +1,7 @@
 package io.jangada.frontend.call;
 
+import io.jangada.frontend.http.HttpExchange;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.grpc.Status;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.kv.Result;
@@ -24,6 +26,8 @@ import javax.net.ssl.SSLSession;
 public abstract class CallContext implements Executor {
     private static final FastThreadLocal<@Nullable CallContext> CURRENT = new FastThreadLocal<>();
 
+    protected final HttpExchange exchange;
+
     // The checks set these four on the event loop. The call's hand-offs publish them.
     private CallerSource callerSource = () -> Caller.ANONYMOUS;
     private @Nullable Object attachment;
@@ -34,6 +38,13 @@ public abstract class CallContext implements Executor {
 
     /** Not volatile, because every call writes it. The call's hand-offs publish it. */
     private String userName = "";
+
+    boolean hasDeadline;
+    long deadlineNanos;
+
+    protected CallContext(HttpExchange exchange) {
+        this.exchange = exchange;
+    }
 
     /**
      * Returns the caller, {@link Caller#ANONYMOUS} if the call has no credentials, or null if its
@@ -97,7 +108,7 @@ public abstract class CallContext implements Executor {
     /**
      * Returns {@code task} for another thread, in this context. The call is queued until it runs.
      */
-    final Runnable handOff(Runnable task) {
+    private Runnable handOff(Runnable task) {
         enter(Phase.QUEUE);
         return () -> {
             enter(Phase.APPLY);
@@ -133,21 +144,12 @@ public abstract class CallContext implements Executor {
      * call.
      */
     public void runInContext(Runnable work) {
-        CallContext outer = makeCurrent();
+        CallContext outer = CURRENT.getAndSet(this);
         try {
             work.run();
         } finally {
-            restoreCurrent(outer);
+            CURRENT.set(outer);
         }
-    }
-
-    /** Returns the call that was current before, which {@link #restoreCurrent} must get. */
-    final @Nullable CallContext makeCurrent() {
-        return CURRENT.getAndSet(this);
-    }
-
-    static void restoreCurrent(@Nullable CallContext outer) {
-        CURRENT.set(outer);
     }
 
     /** Runs {@code task} later on the event loop, with this as the current call. Thread-safe. */
@@ -177,27 +179,39 @@ public abstract class CallContext implements Executor {
     }
 
     /** Returns the connection's event loop, which must never block and sets no current call. */
-    public abstract ScheduledExecutorService eventLoop();
+    public ScheduledExecutorService eventLoop() {
+        return exchange.eventLoop();
+    }
 
     /**
      * Returns the executor for work that takes too long for the event loop, such as range scans.
      */
-    public abstract Executor blockingExecutor();
+    public Executor blockingExecutor() {
+        return task -> exchange.blockingExecutor().execute(handOff(task));
+    }
 
     /** Returns the owner of the call's memory, whose listeners run outside this context. */
-    public abstract CallMemory memory();
+    public CallMemory memory() {
+        return exchange.memory();
+    }
 
     /**
      * Returns the request's metadata, which {@link RequestHeaders} reads. Only the event loop may
      * ask, and not after the call {@linkplain CallMemory#tryStayOpen stays open}.
      */
-    public abstract Http2Headers headers();
+    public HeaderList headers() {
+        return exchange.headers();
+    }
 
     /** Returns the client's address. */
-    public abstract InetAddress clientAddress();
+    public InetAddress clientAddress() {
+        return exchange.clientAddress();
+    }
 
     /** Returns null if the connection does not use TLS. */
-    public abstract @Nullable SSLSession sslSession();
+    public @Nullable SSLSession sslSession() {
+        return exchange.sslSession();
+    }
 
     /** Returns whether the call came through the JSON gateway. */
     public boolean isJson() {
@@ -218,11 +232,13 @@ public abstract class CallContext implements Executor {
     public void dismissClient() {}
 
     /** Ends the call without a response, which on HTTP/1.1 closes the connection. Thread-safe. */
-    public void refuseWithoutResponse() {}
+    public void refuseWithoutResponse() {
+        exchange.runInOrder(exchange::refuse);
+    }
 
     /** Returns the {@link System#nanoTime} at which the client stops waiting, if it has said so. */
-    public OptionalLong deadlineNanos() {
-        return OptionalLong.empty();
+    public final OptionalLong deadlineNanos() {
+        return hasDeadline ? OptionalLong.of(deadlineNanos) : OptionalLong.empty();
     }
 
     /**
@@ -234,8 +250,12 @@ public abstract class CallContext implements Executor {
     }
 
     /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
-    public abstract boolean hasEnded();
+    public boolean hasEnded() {
+        return exchange.hasEnded();
+    }
 
     /** Runs {@code action} when the call has ended. Thread-safe. */
-    public abstract void whenEnded(Runnable action);
+    public void whenEnded(Runnable action) {
+        exchange.whenEnded(action);
+    }
 }

@@ -33,18 +33,8 @@ public enum ClientKind {
         return this == GO || this == JETCD;
     }
 
-    /** Recognizes the sender of a JSON request. */
-    static ClientKind ofJson(HttpExchange exchange) {
-        String agent = exchange.header("user-agent");
-        return agent != null
-                        && agent.startsWith("Patroni/")
-                        && exchange.jsonTransport().equals("json")
-                ? PATRONI
-                : OTHER;
-    }
-
     /** Recognizes the sender of a gRPC request. */
-    static ClientKind of(HttpExchange exchange) {
+    public static ClientKind of(HttpExchange exchange) {
         String agent = exchange.header("user-agent");
         if (agent == null) {
             return OTHER;

@@ -1,5 +1,6 @@
 package io.jangada.frontend.call;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -26,7 +27,7 @@ final class GrpcTimeout {
      *
      * @throws StatusRuntimeException if it is malformed
      */
-    static long nanosOf(Http2Headers headers) {
+    static long nanosOf(HeaderList headers) {
         AsciiString timeout = RequestHeaders.value(headers, RequestHeaders.TIMEOUT);
         if (timeout == null) {
             return NONE;
@@ -57,7 +58,7 @@ final class GrpcTimeout {
     }
 
     /** The codes are those of etcd's gateway and of its gRPC server. */
-    private static StatusRuntimeException malformed(Http2Headers headers) {
+    private static StatusRuntimeException malformed(HeaderList headers) {
         return (headers.contains(RequestHeaders.GATEWAY_MARKER)
                         ? Status.INVALID_ARGUMENT
                         : Status.INTERNAL)

@@ -1,5 +1,6 @@
 package io.jangada.frontend.call;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.api.internal.BackupMetadata;
 import io.jangada.api.internal.SessionMetadata;
 import io.netty.handler.codec.http2.Http2Headers;
@@ -36,18 +37,19 @@ public final class RequestHeaders {
      * Returns the last value of a header, as grpc-java does. Its {@code toString()} would stay in
      * the connection's table of headers, so use {@link #text} for a string.
      */
-    public static @Nullable AsciiString value(Http2Headers headers, AsciiString name) {
-        return headers.contains(name) ? AsciiString.of(headers.getAll(name).getLast()) : null;
+    public static @Nullable AsciiString value(HeaderList headers, AsciiString name) {
+        CharSequence value = headers.getLast(name);
+        return value == null ? null : AsciiString.of(value);
     }
 
     /** Returns a copy of {@link #value}. */
-    public static @Nullable String text(Http2Headers headers, AsciiString name) {
+    public static @Nullable String text(HeaderList headers, AsciiString name) {
         AsciiString value = value(headers, name);
         return value == null ? null : value.toString(0);
     }
 
     /** Returns the call's authentication token, or null if it has none. */
-    public static @Nullable String token(Http2Headers headers) {
+    public static @Nullable String token(HeaderList headers) {
         String token = text(headers, TOKEN);
         if (token != null) {
             return token;

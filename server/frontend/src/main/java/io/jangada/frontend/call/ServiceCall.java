@@ -52,12 +52,8 @@ public abstract class ServiceCall extends CallContext
         CANCELLED
     }
 
-    protected final HttpExchange exchange;
     private final ServiceMethod method;
     private final long startNanos = System.nanoTime();
-
-    /** Known before the exchange drops its headers. A race only repeats the guess. */
-    private @Nullable ClientKind clientKind;
 
     // A short call has neither.
     private @Nullable RequestReader<?> reader;
@@ -91,87 +87,18 @@ public abstract class ServiceCall extends CallContext
     private boolean started;
     private @Nullable Runnable onReady;
     private @Nullable Runnable onCancel;
-    private boolean hasDeadline;
-    private long deadlineNanos;
     private @Nullable Future<?> deadlineTimer;
 
     /** Null unless the call can outlast its login. */
     private volatile @Nullable Supplier<@Nullable Status> revocation;
 
     protected ServiceCall(HttpExchange exchange, ServiceMethod method) {
-        this.exchange = exchange;
+        super(exchange);
         this.method = method;
     }
 
     public final ServiceMethod method() {
         return method;
-    }
-
-    @Override
-    public final ScheduledExecutorService eventLoop() {
-        return exchange.eventLoop();
-    }
-
-    @Override
-    public final Executor blockingExecutor() {
-        return task -> exchange.blockingExecutor().execute(handOff(task));
-    }
-
-    @Override
-    public final CallMemory memory() {
-        return exchange.memory();
-    }
-
-    @Override
-    public final InetAddress clientAddress() {
-        return exchange.clientAddress();
-    }
-
-    @Override
-    public final @Nullable SSLSession sslSession() {
-        return exchange.sslSession();
-    }
-
-    @Override
-    public final String transport() {
-        return isJson() ? exchange.jsonTransport() : super.transport();
-    }
-
-    @Override
-    public final ClientKind clientKind() {
-        ClientKind kind = clientKind;
-        if (kind == null) {
-            kind = isJson() ? ClientKind.ofJson(exchange) : ClientKind.of(exchange);
-            clientKind = kind;
-        }
-        return kind;
-    }
-
-    @Override
-    public final void dismissClient() {
-        if (clientKind().isBalancedByGrpc()) {
-            exchange.runInOrder(() -> exchange.dismissClient(Dismissal.AT_ONCE));
-        }
-    }
-
-    @Override
-    public final void refuseWithoutResponse() {
-        exchange.runInOrder(exchange::refuse);
-    }
-
-    @Override
-    public final boolean hasAwaitedConnection() {
-        return exchange.hasAwaitedConnection();
-    }
-
-    @Override
-    public final boolean hasEnded() {
-        return exchange.hasEnded();
-    }
-
-    @Override
-    public final void whenEnded(Runnable action) {
-        exchange.whenEnded(action);
     }
 
     // The transport's side.
@@ -381,11 +308,6 @@ public abstract class ServiceCall extends CallContext
                         .schedule(() -> abort(GrpcTimeout.EXCEEDED), nanos, TimeUnit.NANOSECONDS);
     }
 
-    @Override
-    public final OptionalLong deadlineNanos() {
-        return hasDeadline ? OptionalLong.of(deadlineNanos) : OptionalLong.empty();
-    }
-
     /** {@linkplain #run Runs} {@code check} when the client has sent its first request, or none. */
     public final void awaitRequest(Runnable check) {
         onFirstRequest = check;
@@ -458,14 +380,7 @@ public abstract class ServiceCall extends CallContext
         }
         started = true;
         enter(Phase.APPLY);
-        CallContext outer = makeCurrent();
-        try {
-            requests = method.handler.start(request, this);
-        } catch (RuntimeException | OutOfMemoryError fault) {
-            fail(fault);
-        } finally {
-            restoreCurrent(outer);
-        }
+        run(() -> requests = method.handler.start(request, this));
         if (!method.hasSingleResponse()) {
             onReady();
         }

@@ -1,5 +1,17 @@
 package io.jangada.frontend.gateway;
 
+import java.nio.ByteBuffer;
+import java.io.Writer;
+import java.io.UncheckedIOException;
+import java.io.OutputStreamWriter;
+import java.io.IOException;
+import io.jangada.frontend.encoding.MessagePart;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.JsonFieldWriter;
+import com.google.protobuf.Message;
+import com.google.protobuf.ByteString;
+import io.jangada.frontend.call.ClientKind;
+import io.jangada.frontend.http.codec.HeaderList;
 import static io.jangada.frontend.gateway.JsonRequestReader.WEBSOCKET;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -35,7 +47,7 @@ final class JsonCall extends ServiceCall {
             Status.RESOURCE_EXHAUSTED.withDescription(
                     "the member has too little memory for a response of this size");
 
-    private final Http2Headers metadata;
+    private final HeaderList metadata;
     private final @Nullable WebSocket socket;
 
     // What surrounds each response.
@@ -51,7 +63,7 @@ final class JsonCall extends ServiceCall {
             HttpExchange exchange,
             @Nullable WebSocket socket,
             ServiceMethod method,
-            Http2Headers metadata) {
+            HeaderList metadata) {
         super(exchange, method);
         this.socket = socket;
         this.metadata = metadata;
@@ -74,7 +86,7 @@ final class JsonCall extends ServiceCall {
     }
 
     @Override
-    public Http2Headers headers() {
+    public HeaderList headers() {
         return metadata;
     }
 
@@ -84,10 +96,21 @@ final class JsonCall extends ServiceCall {
     }
 
     @Override
+    public String transport() {
+        return socket == null ? exchange.jsonTransport() : "websocket";
+    }
+
+    @Override
+    public ClientKind clientKind() {
+        boolean patroni = String.valueOf(exchange.header("user-agent")).startsWith("Patroni/");
+        return patroni && transport().equals("json") ? ClientKind.PATRONI : ClientKind.OTHER;
+    }
+
+    @Override
     protected ByteBuf encode(Object response) {
         ByteBuf text;
         try {
-            text = JsonText.print(before, response, after);
+            text = print(response);
         } catch (OutOfMemoryError _) {
             throw OUT_OF_MEMORY.asRuntimeException();
         }
@@ -95,6 +118,22 @@ final class JsonCall extends ServiceCall {
             throw ResponseErrors.NO_MEMORY.asRuntimeException();
         }
         return text;
+    }
+
+    /** The text grows in pieces, so a large one needs neither a second copy nor a single array. */
+    private ByteBuf print(Object response) {
+        if (response instanceof MessagePart part) {
+            return Unpooled.wrappedBuffer(MessageEncoder.toJson(before, part, after));
+        }
+        ByteString.Output text = ByteString.newOutput();
+        try (Writer out = new OutputStreamWriter(text, UTF_8)) {
+            JsonFieldWriter.PRINTER.appendTo((Message) response, out.append(before));
+            out.append(after);
+        } catch (IOException impossible) {
+            throw new UncheckedIOException("cannot print the response as JSON", impossible);
+        }
+        return Unpooled.wrappedBuffer(
+                text.toByteString().asReadOnlyByteBufferList().toArray(ByteBuffer[]::new));
     }
 
     @Override

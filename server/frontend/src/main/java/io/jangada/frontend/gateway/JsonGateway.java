@@ -1,5 +1,6 @@
 package io.jangada.frontend.gateway;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import io.grpc.Status;
 import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.call.RequestHeaders;
@@ -69,7 +70,7 @@ public final class JsonGateway implements RouteHandler {
             exchange.upgradeToWebSocket(
                     BEARER, frameBytesMax, socket -> serve(exchange, socket, method));
         } else {
-            serve(exchange, method, metadata(exchange));
+            serve(exchange, method, metadata(exchange, /* certificateLogin= */ false));
         }
     }
 
@@ -81,17 +82,12 @@ public final class JsonGateway implements RouteHandler {
      *     the caller must then keep cross-origin requests away from the handler
      */
     public RouteHandler forPaths(Map<String, ServiceMethod> byPath, boolean certificateLogin) {
-        return (exchange, target) -> {
-            Http2Headers metadata = metadata(exchange);
-            if (certificateLogin) {
-                metadata.remove(RequestHeaders.GATEWAY_MARKER);
-            }
-            serve(exchange, byPath.get(target.path()), metadata);
-        };
+        return (exchange, target) ->
+                serve(exchange, byPath.get(target.path()), metadata(exchange, certificateLogin));
     }
 
     private void serve(
-            HttpExchange exchange, @Nullable ServiceMethod method, Http2Headers metadata) {
+            HttpExchange exchange, @Nullable ServiceMethod method, HeaderList metadata) {
         if (method == null) {
             refuse(exchange, HttpResponseStatus.NOT_FOUND, Status.NOT_FOUND);
         } else if (!exchange.method().equals("POST")) {
@@ -109,7 +105,7 @@ public final class JsonGateway implements RouteHandler {
             exchange.reportRejection("no memory for a WebSocket");
             refuse(socket, RequestErrors.NO_MEMORY);
         } else {
-            Http2Headers metadata = newGatewayMetadata(exchange);
+            HeaderList metadata = newMetadata(exchange, /* certificateLogin= */ false);
             String token = tokenOfWebSocket(exchange);
             if (token != null) {
                 metadata.add(RequestHeaders.AUTHORIZATION, token);
@@ -155,20 +151,22 @@ public final class JsonGateway implements RouteHandler {
     }
 
     /**
-     * Returns new metadata with the gateway's marker and the request's session and trace headers.
+     * Returns new metadata with the request's session and trace headers.
      */
-    private static Http2Headers newGatewayMetadata(HttpExchange exchange) {
-        Http2Headers metadata = new DefaultHttp2Headers(/* validate= */ false);
-        metadata.add(RequestHeaders.GATEWAY_MARKER, HttpExchange.JSON);
+    private static HeaderList newMetadata(HttpExchange exchange, boolean certificateLogin) {
+        HeaderList metadata = new HeaderList(/* validate= */ false);
+        if (!certificateLogin) {
+            metadata.add(RequestHeaders.GATEWAY_MARKER, HttpExchange.JSON);
+        }
         for (AsciiString name : CONTEXT_HEADERS) {
-            metadata.add(name, exchange.headers().getAll(METADATA_PREFIX + name));
-            metadata.add(name, exchange.headers().getAll(name));
+            exchange.headers().getAll(METADATA_PREFIX + name).forEach(v -> metadata.add(name, v));
+            exchange.headers().getAll(name).forEach(v -> metadata.add(name, v));
         }
         return metadata;
     }
 
-    private static Http2Headers metadata(HttpExchange exchange) {
-        Http2Headers metadata = newGatewayMetadata(exchange);
+    private static HeaderList metadata(HttpExchange exchange, boolean certificateLogin) {
+        HeaderList metadata = newMetadata(exchange, certificateLogin);
         for (AsciiString name : FORWARDED_HEADERS) {
             CharSequence value = exchange.headers().get(METADATA_PREFIX + name);
             if (value == null && !name.equals(RequestHeaders.TOKEN)) {

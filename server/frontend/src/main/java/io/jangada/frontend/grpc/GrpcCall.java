@@ -55,6 +55,9 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
     final @Nullable Decompressor decompressor;
     private boolean responding;
 
+    /** Known before the exchange drops its headers. A race only repeats the guess. */
+    private @Nullable ClientKind clientKind;
+
     GrpcCall(
             Http2Exchange exchange,
             ServiceMethod method,
@@ -103,15 +106,33 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
         }
     }
 
+    private Http2Exchange stream() {
+        return (Http2Exchange) exchange;
+    }
+
     @Override
-    public Http2Headers headers() {
-        return exchange.headers();
+    public ClientKind clientKind() {
+        ClientKind kind = clientKind == null ? ClientKind.of(exchange) : clientKind;
+        clientKind = kind;
+        return kind;
+    }
+
+    @Override
+    public void dismissClient() {
+        if (clientKind().isBalancedByGrpc()) {
+            exchange.runInOrder(() -> stream().dismissClient(Dismissal.AT_ONCE));
+        }
+    }
+
+    @Override
+    public boolean hasAwaitedConnection() {
+        return stream().hasAwaitedConnection();
     }
 
     @Override
     public long compact() {
         String token = RequestHeaders.token(headers()); // The call keeps it, to resolve its caller.
-        ClientKind _ = clientKind(); // The context remembers it.
+        ClientKind _ = clientKind(); // The call remembers it.
         exchange.dropHeaders();
         return OPEN_CALL_BYTES + (token == null ? 0 : LOGIN_BYTES + STRING_BYTES + token.length());
     }
@@ -157,12 +178,12 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
         boolean behind = text != null && text.startsWith(RequestErrors.BEHIND_TEXT);
         ClientKind client = behind ? clientKind() : ClientKind.OTHER;
         if (status.getCode() == Status.Code.UNAVAILABLE && isRepeatedOnlyByGrpc()) {
-            exchange.dismissClient(Dismissal.AT_ONCE);
+            stream().dismissClient(Dismissal.AT_ONCE);
             exchange.refuse();
         } else if (client == ClientKind.JETCD && !responding) {
             exchange.refuse();
         } else if (client.isBalancedByGrpc()) {
-            exchange.dismissClient(dismissalOf(client));
+            stream().dismissClient(dismissalOf(client));
             super.finish(null, method().hasSingleResponse() ? NOT_SENT : status);
         } else {
             super.finish(null, status);

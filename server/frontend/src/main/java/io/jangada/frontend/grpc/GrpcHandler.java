@@ -65,7 +65,7 @@ public final class GrpcHandler implements HttpHandler {
     public void handle(HttpExchange exchange) {
         Route route = routes.get(exchange.target());
         boolean isGrpc = GrpcHeaders.isGrpc(exchange.headers());
-        if (route == null && isGrpc && exchange.isHttp2()) {
+        if (route == null && isGrpc && exchange instanceof Http2Exchange) {
             String message = "unknown method %.128s".formatted(exchange.target());
             exchange.writeHeaders(unimplemented(message), true);
         } else if (route == null) {
@@ -91,7 +91,7 @@ public final class GrpcHandler implements HttpHandler {
 
     @Override
     public void refuse(HttpExchange exchange) {
-        if (exchange.isHttp2() && GrpcHeaders.isGrpc(exchange.headers())) {
+        if (exchange instanceof Http2Exchange && GrpcHeaders.isGrpc(exchange.headers())) {
             // After this read of the socket, which usually has the end of the request too.
             exchange.eventLoop().execute(() -> exchange.writeHeaders(TOO_MANY_REQUESTS, true));
         } else {

@@ -45,7 +45,7 @@ final class Http1Exchange extends HttpExchange {
         this.keepsConnection = HttpUtil.isKeepAlive(request);
         // An exchange over HTTP/1 is never young, so both directions are watched from the start.
         var _ = body();
-        var _ = output();
+        connection.slicer().reportTo(output());
     }
 
     private static HeaderList convertHeaders(HttpRequest request) {
@@ -105,11 +105,6 @@ final class Http1Exchange extends HttpExchange {
 
     boolean keepsConnection() {
         return keepsConnection;
-    }
-
-    @Override
-    public boolean isHttp2() {
-        return false;
     }
 
     @Override
@@ -194,7 +189,6 @@ final class Http1Exchange extends HttpExchange {
             respond(HttpResponseStatus.BAD_REQUEST, TEXT, malformed.getMessage() + "\n");
             return;
         }
-        upgraded = true;
         responding = true;
         onOpen.accept(socket);
     }

@@ -47,11 +47,6 @@ public final class Http2Exchange extends HttpExchange
     }
 
     @Override
-    public boolean isHttp2() {
-        return true;
-    }
-
-    @Override
     public void markShed() {
         http2.readGate.onRequestShed();
     }
@@ -201,12 +196,12 @@ public final class Http2Exchange extends HttpExchange
         whenEnded(() -> timer.cancel(false));
     }
 
-    @Override
+    /** Tells the client to send further requests on another connection. Open ones go on. */
     public void dismissClient(Dismissal how) {
         http2.dismiss(how);
     }
 
-    @Override
+    /** Returns whether the client has probably kept this request until its connection was ready. */
     public boolean hasAwaitedConnection() {
         return http2.hasJustBecomeReady();
     }

@@ -263,7 +263,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         client.runAfter(millis, close);
     }
 
-    /** See {@link HttpExchange#dismissClient}. */
+    /** See {@link Http2Exchange#dismissClient}. */
     void dismiss(Dismissal how) {
         if (connection().goAwaySent() || !client.channel.isActive()) {
             return;

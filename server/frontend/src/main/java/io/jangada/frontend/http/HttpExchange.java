@@ -50,7 +50,6 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     @Nullable RequestBody body;
     private @Nullable ResponseOutput output;
     @Nullable ExchangeListener call;
-    boolean upgraded;
 
     private HeaderList headers;
     private final String target;
@@ -75,11 +74,6 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     @Override
     protected final boolean isVital() {
         return VitalRoutes.contains(target);
-    }
-
-    /** Returns a transfer that is not running yet. Its owner must stop it. */
-    final Transfer newTransfer(Transfer.Owner owner) {
-        return new Transfer(connection.stalls, this, owner);
     }
 
     /** Returns the request's headers, whose names are in lower case. */
@@ -134,13 +128,8 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
         return false;
     }
 
-    public abstract boolean isHttp2();
-
-    /** Names the way of a JSON request: {@code json}, {@code websocket} or {@code console}. */
+    /** Names the way of a request in JSON: {@code json} or {@code console}. */
     public final String jsonTransport() {
-        if (upgraded) {
-            return "websocket";
-        }
         RequestTarget parsed = RequestTarget.parse(target());
         return parsed != null && parsed.path().startsWith("/console/") ? "console" : "json";
     }
@@ -163,14 +152,6 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
 
     /** Notes that the request is rejected for overload; see {@link ReadGate}. */
     public void markShed() {}
-
-    /** Tells an HTTP/2 client to send further requests on another connection. Open ones go on. */
-    public void dismissClient(Dismissal how) {}
-
-    /** Returns whether the client has probably kept this request until its connection was ready. */
-    public boolean hasAwaitedConnection() {
-        return false;
-    }
 
     public final EventLoop eventLoop() {
         return eventLoop;
@@ -366,7 +347,7 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
         }
     }
 
-    /** Like {@link #dismissClient} and {@link #reset}, and promises that nothing was done. */
+    /** Like {@link #reset}, and promises that nothing was done. The client loses its connection. */
     public final void refuse() {
         if (!hasEnded()) {
             closeResponse();

@@ -74,7 +74,7 @@ public final class RequestBody implements Transfer.Owner {
 
     RequestBody(HttpExchange exchange) {
         this.exchange = exchange;
-        this.transfer = exchange.newTransfer(this);
+        this.transfer = new Transfer(exchange.connection.stalls, exchange, this);
         transfer.markUpload();
     }
 

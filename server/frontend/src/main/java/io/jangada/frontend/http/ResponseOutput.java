@@ -16,20 +16,14 @@ final class ResponseOutput implements Transfer.Owner {
     /** A reader that takes this much in each step keeps its memory, however much that is. */
     static final int STEP_BYTES_MAX = 128 << 10;
 
-    final WriteSlicer slicer;
-
     private final HttpExchange exchange;
     private final Transfer transfer;
     private long unsentBytes;
     private int unsentWrites;
 
     ResponseOutput(HttpExchange exchange) {
-        this.slicer = exchange.connection.slicer();
-        if (!exchange.isHttp2()) {
-            slicer.reportTo(this);
-        }
         this.exchange = exchange;
-        this.transfer = exchange.newTransfer(this);
+        this.transfer = new Transfer(exchange.connection.stalls, exchange, this);
         transfer.setLimits(IDLE_SECONDS_MAX, STEP_BYTES_MAX);
     }
 
@@ -39,19 +33,14 @@ final class ResponseOutput implements Transfer.Owner {
 
     /** Counts a write until it succeeds or fails. */
     void track(Future<?> written, long bytes) {
-        begin(bytes);
-        Future<?> _ = written.addListener(_ -> end(bytes));
-    }
-
-    /** Counts a write until {@link #end}. */
-    void begin(long bytes) {
         unsentWrites++;
         unsentBytes += bytes;
         exchange.memory().setUnsentBytes(unsentBytes);
         transfer.start();
+        Future<?> _ = written.addListener(_ -> end(bytes));
     }
 
-    void end(long bytes) {
+    private void end(long bytes) {
         unsentBytes -= bytes;
         exchange.memory().setUnsentBytes(unsentBytes);
         if (--unsentWrites == 0) {

@@ -1,5 +1,6 @@
 package io.jangada.server.tracing;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.frontend.call.CallObserver;
@@ -42,7 +43,7 @@ record CallTracer(Tracer tracer) implements Consumer<ServiceCall> {
                     Status.Code.UNAVAILABLE,
                     Status.Code.DATA_LOSS);
 
-    private static final TextMapGetter<Http2Headers> TRACEPARENT_ONLY =
+    private static final TextMapGetter<HeaderList> TRACEPARENT_ONLY =
             (headers, key) ->
                     headers != null && RequestHeaders.TRACEPARENT.contentEquals(key)
                             ? RequestHeaders.text(headers, RequestHeaders.TRACEPARENT)

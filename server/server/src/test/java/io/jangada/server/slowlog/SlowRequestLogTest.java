@@ -1,5 +1,6 @@
 package io.jangada.server.slowlog;
 
+import io.jangada.server.support.FakeCallContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -66,7 +67,7 @@ final class SlowRequestLogTest {
     private final EmbeddedChannel loop = new EmbeddedChannel();
 
     /** A call whose end the test decides. */
-    private final class Call extends CallContext {
+    private final class Call extends FakeCallContext {
         final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
         @Override
@@ -82,21 +83,6 @@ final class SlowRequestLogTest {
         @Override
         public CallMemory memory() {
             throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Http2Headers headers() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public InetAddress clientAddress() {
-            return InetAddress.getLoopbackAddress();
-        }
-
-        @Override
-        public @Nullable SSLSession sslSession() {
-            return null;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.jangada.server.support;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.http.EventLoops;
 import io.jangada.frontend.memory.CallMemory;
@@ -17,16 +18,18 @@ import java.util.concurrent.ScheduledExecutorService;
 import javax.net.ssl.SSLSession;
 
 /** The context of a call that has no connection and never ends. */
-public final class FakeCallContext extends CallContext {
+public class FakeCallContext extends CallContext {
     private @Nullable CallMemory callMemory;
     private final ScheduledExecutorService loop;
-    private final Http2Headers headers = new DefaultHttp2Headers();
+    private final HeaderList headers = new HeaderList(true);
 
     public FakeCallContext() {
         this(EventLoops.connections().next());
     }
 
+    @SuppressWarnings("NullAway") // It overrides what would ask the exchange.
     public FakeCallContext(ScheduledExecutorService loop) {
+        super(null);
         this.loop = loop;
     }
 
@@ -50,7 +53,7 @@ public final class FakeCallContext extends CallContext {
     }
 
     @Override
-    public Http2Headers headers() {
+    public HeaderList headers() {
         return headers;
     }
 

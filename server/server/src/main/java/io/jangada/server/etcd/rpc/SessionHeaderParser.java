@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.rpc;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import static io.jangada.frontend.call.RequestHeaders.FIRST_INCOMPLETE;
 import static io.jangada.frontend.call.RequestHeaders.SEQUENCE;
 import static io.jangada.frontend.call.RequestHeaders.SESSION;
@@ -17,7 +18,7 @@ import io.netty.util.AsciiString;
 public final class SessionHeaderParser {
     private SessionHeaderParser() {}
 
-    static boolean arePresent(Http2Headers metadata) {
+    static boolean arePresent(HeaderList metadata) {
         return metadata.contains(SESSION)
                 || metadata.contains(SEQUENCE)
                 || metadata.contains(FIRST_INCOMPLETE);
@@ -27,7 +28,7 @@ public final class SessionHeaderParser {
      * @param requireAll whether the optional header must be present too
      * @throws StatusRuntimeException if a header is missing, repeated or out of range
      */
-    static RequestId parse(Http2Headers metadata, boolean requireAll) {
+    static RequestId parse(HeaderList metadata, boolean requireAll) {
         SessionId session = parseId(SESSION.toString(), single(metadata, SESSION));
         long sequence = positive(metadata, SEQUENCE);
         long firstIncomplete =
@@ -62,7 +63,7 @@ public final class SessionHeaderParser {
         }
     }
 
-    private static long positive(Http2Headers metadata, AsciiString key) {
+    private static long positive(HeaderList metadata, AsciiString key) {
         String text = single(metadata, key);
         long number;
         try {
@@ -76,7 +77,7 @@ public final class SessionHeaderParser {
         return number;
     }
 
-    private static String single(Http2Headers metadata, AsciiString key) {
+    private static String single(HeaderList metadata, AsciiString key) {
         String value = RequestHeaders.text(metadata, key);
         if (value == null) {
             throw malformed(key + " is missing");

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.rpc;
 
+import io.jangada.frontend.http.codec.HeaderList;
 import static io.jangada.frontend.call.RequestHeaders.FIRST_INCOMPLETE;
 import static io.jangada.frontend.call.RequestHeaders.SEQUENCE;
 import static io.jangada.frontend.call.RequestHeaders.SESSION;
@@ -48,7 +49,7 @@ final class SessionHeaderParserTest {
         Random random = new Random(1);
         Set<String> outcomes = new TreeSet<>();
         for (int round = 0; round < 20_000; round++) {
-            Http2Headers metadata = new DefaultHttp2Headers(/* validate= */ false);
+            HeaderList metadata = new HeaderList(/* validate= */ false);
             for (AsciiString key : List.of(SESSION, SEQUENCE, FIRST_INCOMPLETE)) {
                 for (int copies = random.nextInt(4) == 0 ? random.nextInt(3) : 1;
                         copies > 0;

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.watch;
 
+import io.jangada.server.support.FakeCallContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
@@ -472,7 +473,7 @@ final class WatchSenderTest {
         public void onCompleted() {}
     }
 
-    private final class Call extends CallContext {
+    private final class Call extends FakeCallContext {
         private @Nullable CallMemory callMemory;
 
         @Override
@@ -491,21 +492,6 @@ final class WatchSenderTest {
                 callMemory = new CallSlot(memory.newClient(), eventLoop()).memory();
             }
             return callMemory;
-        }
-
-        @Override
-        public Http2Headers headers() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public InetAddress clientAddress() {
-            return InetAddress.getLoopbackAddress();
-        }
-
-        @Override
-        public @Nullable SSLSession sslSession() {
-            return null;
         }
 
         @Override
