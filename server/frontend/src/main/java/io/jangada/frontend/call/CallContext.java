@@ -1,13 +1,12 @@
 package io.jangada.frontend.call;
 
+import io.grpc.Status;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.codec.HeaderList;
-import io.grpc.Status;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.internal.timing.Phase;
-import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.concurrent.FastThreadLocal;
 
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,8 @@
 package io.jangada.frontend.call;
 
-import io.jangada.frontend.http.codec.HeaderList;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.netty.handler.codec.http2.Http2Headers;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.netty.util.AsciiString;
 
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,8 @@
 package io.jangada.frontend.call;
 
-import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.api.internal.BackupMetadata;
 import io.jangada.api.internal.SessionMetadata;
-import io.netty.handler.codec.http2.Http2Headers;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.netty.util.AsciiString;
 
 import org.jspecify.annotations.Nullable;

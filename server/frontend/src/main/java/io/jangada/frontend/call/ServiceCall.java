@@ -4,10 +4,8 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.jangada.frontend.http.Dismissal;
 import io.jangada.frontend.http.ExchangeListener;
 import io.jangada.frontend.http.HttpExchange;
-import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.jangada.node.internal.timing.Phase;
 import io.netty.buffer.ByteBuf;
@@ -15,19 +13,13 @@ import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 
-import java.net.InetAddress;
 import java.util.Objects;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
-
-import javax.net.ssl.SSLSession;
 
 /**
  * One gRPC or JSON call, from its headers to its status. Its method's checks see it first, and then
@@ -116,7 +108,7 @@ public abstract class ServiceCall extends CallContext
     protected abstract void writeStatus(Status status);
 
     /** Sends a response after the earlier ones. Called on any thread. */
-    protected void send(Object message) {
+    private void send(Object message) {
         Object encoded;
         try {
             encoded = message instanceof StreamedMessage ? message : encode(message);

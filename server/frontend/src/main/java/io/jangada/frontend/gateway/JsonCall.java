@@ -1,28 +1,24 @@
 package io.jangada.frontend.gateway;
 
-import java.nio.ByteBuffer;
-import java.io.Writer;
-import java.io.UncheckedIOException;
-import java.io.OutputStreamWriter;
-import java.io.IOException;
-import io.jangada.frontend.encoding.MessagePart;
-import io.jangada.frontend.encoding.MessageEncoder;
-import io.jangada.frontend.encoding.JsonFieldWriter;
-import com.google.protobuf.Message;
-import com.google.protobuf.ByteString;
-import io.jangada.frontend.call.ClientKind;
-import io.jangada.frontend.http.codec.HeaderList;
 import static io.jangada.frontend.gateway.JsonRequestReader.WEBSOCKET;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+
 import io.grpc.Status;
 import io.jangada.frontend.admission.ResponseErrors;
+import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
+import io.jangada.frontend.encoding.JsonFieldWriter;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestBody;
 import io.jangada.frontend.http.WebSocket;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.frontend.streaming.PieceWriter;
 import io.jangada.frontend.streaming.StreamedMessage;
 import io.netty.buffer.ByteBuf;
@@ -35,6 +31,11 @@ import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 
 /**

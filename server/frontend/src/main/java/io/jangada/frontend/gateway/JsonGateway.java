@@ -1,6 +1,5 @@
 package io.jangada.frontend.gateway;
 
-import io.jangada.frontend.http.codec.HeaderList;
 import io.grpc.Status;
 import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.call.RequestHeaders;
@@ -9,13 +8,12 @@ import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.RequestTarget;
 import io.jangada.frontend.http.RouteHandler;
 import io.jangada.frontend.http.WebSocket;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 
 import org.jspecify.annotations.Nullable;
@@ -86,8 +84,7 @@ public final class JsonGateway implements RouteHandler {
                 serve(exchange, byPath.get(target.path()), metadata(exchange, certificateLogin));
     }
 
-    private void serve(
-            HttpExchange exchange, @Nullable ServiceMethod method, HeaderList metadata) {
+    private void serve(HttpExchange exchange, @Nullable ServiceMethod method, HeaderList metadata) {
         if (method == null) {
             refuse(exchange, HttpResponseStatus.NOT_FOUND, Status.NOT_FOUND);
         } else if (!exchange.method().equals("POST")) {
@@ -150,9 +147,7 @@ public final class JsonGateway implements RouteHandler {
                 : exchange.header(HttpHeaderNames.AUTHORIZATION);
     }
 
-    /**
-     * Returns new metadata with the request's session and trace headers.
-     */
+    /** Returns new metadata with the request's session and trace headers. */
     private static HeaderList newMetadata(HttpExchange exchange, boolean certificateLogin) {
         HeaderList metadata = new HeaderList(/* validate= */ false);
         if (!certificateLogin) {

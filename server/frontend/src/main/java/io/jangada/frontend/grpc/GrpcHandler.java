@@ -1,7 +1,7 @@
 package io.jangada.frontend.grpc;
 
+import io.grpc.Codec;
 import io.grpc.Decompressor;
-import io.grpc.DecompressorRegistry;
 import io.grpc.Status;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.admission.RequestErrors;
@@ -17,7 +17,6 @@ import io.netty.handler.codec.http2.Http2Headers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Starts the gRPC calls of a set of services. It treats a request's content type and compression as
@@ -26,6 +25,8 @@ import java.util.Set;
 public final class GrpcHandler implements HttpHandler {
     private static final Http2Headers TOO_MANY_REQUESTS =
             GrpcHeaders.trailersOnly(RequestErrors.TOO_MANY_REQUESTS.getStatus());
+
+    private static final Decompressor GZIP = new Codec.Gzip();
 
     private record Route(
             ServiceMethod method, AdmissionController.Kind kind, RequestParser parser) {}
@@ -101,15 +102,14 @@ public final class GrpcHandler implements HttpHandler {
 
     private void start(Http2Exchange exchange, Route route) {
         String encoding = exchange.headers().get(GrpcHeaders.ENCODING, "").toString();
-        Decompressor decompressor = null;
-        if (!encoding.isEmpty() && !encoding.equals("identity")) {
-            decompressor = DecompressorRegistry.getDefaultInstance().lookupDecompressor(encoding);
-            if (decompressor == null) {
-                exchange.writeHeaders(unknownCompression(encoding), true);
-                return;
-            }
-        }
-        if (!admission.tryAdmit(route.kind, exchange)) {
+        Decompressor decompressor = encoding.equals("gzip") ? GZIP : null;
+        if (decompressor == null && !encoding.isEmpty() && !encoding.equals("identity")) {
+            String message =
+                    "grpc: Decompressor is not installed for grpc-encoding \"%.64s\""
+                            .formatted(encoding);
+            exchange.writeHeaders(
+                    unimplemented(message).add(GrpcHeaders.ACCEPT_ENCODING, "gzip"), true);
+        } else if (!admission.tryAdmit(route.kind, exchange)) {
             exchange.markShed();
             // A client that gets a response before its request has ended resets its stream, and
             // too many resets would close its connection.
@@ -121,14 +121,5 @@ public final class GrpcHandler implements HttpHandler {
 
     private static Http2Headers unimplemented(String message) {
         return GrpcHeaders.trailersOnly(Status.UNIMPLEMENTED.withDescription(message));
-    }
-
-    private static Http2Headers unknownCompression(String encoding) {
-        String message =
-                "grpc: Decompressor is not installed for grpc-encoding \"%.64s\""
-                        .formatted(encoding);
-        Set<String> known =
-                DecompressorRegistry.getDefaultInstance().getAdvertisedMessageEncodings();
-        return unimplemented(message).add(GrpcHeaders.ACCEPT_ENCODING, String.join(",", known));
     }
 }

@@ -73,14 +73,14 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private long receivedBytes;
 
     private Http2Handler(Http2Codec codec, ClientConnection client, ConnectionSteering steering) {
-        super(codec.decoder(), codec.encoder(), client.http2Settings);
+        super(codec.decoder, codec.encoder, client.http2Settings);
         this.batcher = codec.batcher;
         this.headersDecoder = codec.headers;
         this.steering = steering;
         this.client = client;
         this.slicer = client.slicer();
         this.readGate = new ReadGate(client.meter);
-        this.pings = new PingAcknowledger(codec.encoder(), slicer);
+        this.pings = new PingAcknowledger(codec.encoder, slicer);
         this.floodGuard = new FloodGuard(client, connection().remote(), readGate);
         this.frames = new Http2FrameScanner(floodGuard);
         gracefulShutdownTimeoutMillis(Http2CodecUtil.DEFAULT_GRACEFUL_SHUTDOWN_TIMEOUT_MILLIS);

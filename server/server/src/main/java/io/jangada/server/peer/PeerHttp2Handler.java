@@ -75,12 +75,12 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
     PeerHttp2Handler(
             Http2Codec codec, Http2Settings settings, Channel socket, ConnectionExecutor executor) {
         super(
-                codec.decoder(),
-                codec.encoder(),
+                codec.decoder,
+                codec.encoder,
                 settings.initialWindowSize(TransportSockets.WINDOW_BYTES)
                         .maxFrameSize(BURST_BYTES)
                         .maxHeaderListSize(GrpcSockets.HEADER_BYTES_MAX));
-        this.output = codec.outputHandler();
+        this.output = codec.batcher;
         this.socket = socket;
         this.executor = executor;
     }

@@ -1,12 +1,11 @@
 package io.jangada.server.tracing;
 
-import io.jangada.frontend.http.codec.HeaderList;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.jangada.frontend.call.CallObserver;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
-import io.netty.handler.codec.http2.Http2Headers;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;

@@ -1,6 +1,5 @@
 package io.jangada.server.slowlog;
 
-import io.jangada.server.support.FakeCallContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -14,27 +13,23 @@ import io.grpc.Status;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
-import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.memory.CallMemory;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.SlowRequestConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
+import io.jangada.server.support.FakeCallContext;
 import io.jangada.server.support.MetricsScrape;
 import io.jangada.server.support.TestMember;
 import io.jangada.testing.Await;
 import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http2.Http2Headers;
 
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 import java.math.BigDecimal;
-import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -48,8 +43,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-
-import javax.net.ssl.SSLSession;
 
 final class SlowRequestLogTest {
     private static final Pattern PHASES =
@@ -78,11 +71,6 @@ final class SlowRequestLogTest {
         @Override
         public Executor blockingExecutor() {
             return Runnable::run;
-        }
-
-        @Override
-        public CallMemory memory() {
-            throw new UnsupportedOperationException();
         }
 
         @Override

@@ -1,13 +1,11 @@
 package io.jangada.server.support;
 
-import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.http.EventLoops;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.CallSlot;
 import io.jangada.testing.frontend.TestHttpServer;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 

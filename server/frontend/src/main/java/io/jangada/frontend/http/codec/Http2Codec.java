@@ -1,6 +1,5 @@
 package io.jangada.frontend.http.codec;
 
-import io.netty.channel.ChannelHandler;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
@@ -24,11 +23,12 @@ public final class Http2Codec {
      */
     private static final int TURN_BYTES_MIN = 4 << 10;
 
+    /** Belongs between the socket and the user of this codec. */
     public final FrameBatcher batcher = new FrameBatcher();
-    public final MeteredHeadersDecoder headers = new MeteredHeadersDecoder();
 
-    private final Http2ConnectionEncoder encoder;
-    private final Http2ConnectionDecoder decoder;
+    public final MeteredHeadersDecoder headers = new MeteredHeadersDecoder();
+    public final Http2ConnectionEncoder encoder;
+    public final Http2ConnectionDecoder decoder;
 
     private Http2Codec(boolean server, long remoteStreamsMax, boolean autoAckPing) {
         Http2Connection streams = new DefaultHttp2Connection(server);
@@ -66,18 +66,5 @@ public final class Http2Codec {
 
     public static Http2Codec forClient() {
         return new Http2Codec(false, 0, /* autoAckPing= */ true);
-    }
-
-    public Http2ConnectionEncoder encoder() {
-        return encoder;
-    }
-
-    public Http2ConnectionDecoder decoder() {
-        return decoder;
-    }
-
-    /** Returns the handler that belongs between the socket and the user of this codec. */
-    public ChannelHandler outputHandler() {
-        return batcher;
     }
 }

@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.rpc;
 
-import io.jangada.frontend.http.codec.HeaderList;
 import static io.jangada.frontend.call.RequestHeaders.FIRST_INCOMPLETE;
 import static io.jangada.frontend.call.RequestHeaders.SEQUENCE;
 import static io.jangada.frontend.call.RequestHeaders.SESSION;
@@ -8,10 +7,10 @@ import static io.jangada.frontend.call.RequestHeaders.SESSION;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.SessionMetadata.Failure;
 import io.jangada.frontend.call.RequestHeaders;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
-import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 
 /** Parses the session headers. An error names the header and never repeats the client's text. */

@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.rpc;
 
-import io.jangada.frontend.http.codec.HeaderList;
 import static io.jangada.frontend.call.RequestHeaders.FIRST_INCOMPLETE;
 import static io.jangada.frontend.call.RequestHeaders.SEQUENCE;
 import static io.jangada.frontend.call.RequestHeaders.SESSION;
@@ -11,9 +10,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.SessionMetadata.Failure;
+import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.node.session.RequestId;
-import io.netty.handler.codec.http2.DefaultHttp2Headers;
-import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 
 import org.junit.jupiter.api.Test;
@@ -59,7 +57,7 @@ final class SessionHeaderParserTest {
             }
             try {
                 RequestId id = SessionHeaderParser.parse(metadata, false);
-                assertThat(id.session()).hasToString(metadata.get(SESSION).toString());
+                assertThat(id.session()).hasToString(String.valueOf(metadata.get(SESSION)));
                 assertThat(metadata.get(SEQUENCE)).matches("0*" + id.sequence());
                 outcomes.add("parsed");
             } catch (StatusRuntimeException rejected) {

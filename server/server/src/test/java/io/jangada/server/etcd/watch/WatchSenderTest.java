@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.watch;
 
-import io.jangada.server.support.FakeCallContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.util.Objects.requireNonNull;
@@ -11,7 +10,6 @@ import io.grpc.Status;
 import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.etcdserverpb.WatchResponse;
-import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.encoding.MessageEncoder;
 import io.jangada.frontend.memory.CallMemory;
@@ -34,15 +32,14 @@ import io.jangada.kv.watch.StoredEvents;
 import io.jangada.kv.watch.Watcher;
 import io.jangada.kv.watch.Watches;
 import io.jangada.server.etcd.rpc.ProtobufResponses;
+import io.jangada.server.support.FakeCallContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
-import io.netty.handler.codec.http2.Http2Headers;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -51,8 +48,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-
-import javax.net.ssl.SSLSession;
 
 /** What a stream's sender holds for a client that reads, and for one that does not. */
 final class WatchSenderTest {
