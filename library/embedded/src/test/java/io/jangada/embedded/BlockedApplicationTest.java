@@ -181,7 +181,7 @@ class BlockedApplicationTest extends ClusterTestBase {
                 "backupLocal",
                 inBackground(() -> node.backupLocal(OutputStream.nullOutputStream())));
         calls.put("Node.snapshot", node.node().snapshot(SHORT));
-        calls.put("Node.readDirect", node.member.node().readDirect(ReadMode.READ_INDEX));
+        calls.put("Node.readDirect", node.member.node().readDirect(ReadMode.READ_INDEX, null));
         calls.put("Node.confirmLeadership", node.member.node().confirmLeadership());
         calls.put("Node.transferLeadership", node.node().transferLeadership(null));
         calls.put(

@@ -29,7 +29,7 @@ class DirectReadTest {
         for (VirtualMember one : world.all()) {
             one.applying = false;
             CompletableFuture<ReadOutcome> ordinary = one.member.read(ReadMode.READ_INDEX);
-            assertThat(world.await(one.member.readDirect(ReadMode.READ_INDEX)))
+            assertThat(world.await(one.member.readDirect(ReadMode.READ_INDEX, null)))
                     .isEqualTo(new ReadOutcome.Ready(index));
             assertThat(ordinary).isNotDone();
         }
@@ -44,7 +44,7 @@ class DirectReadTest {
 
         CompletableFuture<Long> sum =
                 follower.member
-                        .readDirect(ReadMode.READ_INDEX)
+                        .readDirect(ReadMode.READ_INDEX, null)
                         .thenApply(_ -> follower.counter.sum);
         world.run(50 * MILLISECOND);
         assertThat(written).isInstanceOf(Outcome.Applied.class);
@@ -70,7 +70,7 @@ class DirectReadTest {
         durable.run(100 * MILLISECOND);
         assertThat(ahead.fatal).isEmpty();
 
-        assertThat(durable.await(ahead.member.readDirect(ReadMode.READ_INDEX)))
+        assertThat(durable.await(ahead.member.readDirect(ReadMode.READ_INDEX, null)))
                 .isEqualTo(new ReadOutcome.Refused(Reason.STOPPED));
     }
 
@@ -80,7 +80,7 @@ class DirectReadTest {
         VirtualMember leader = world.leader();
         world.partitioned.add(leader.id);
 
-        assertThat(world.await(leader.member.readDirect(ReadMode.READ_INDEX)))
+        assertThat(world.await(leader.member.readDirect(ReadMode.READ_INDEX, null)))
                 .isInstanceOf(ReadOutcome.Refused.class);
     }
 }

@@ -2,10 +2,13 @@ package io.jangada.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.node.internal.queue.PendingProposal;
+import io.jangada.node.internal.session.ProposalReply;
 import io.jangada.node.internal.timing.Phase;
-import io.jangada.node.internal.timing.PhaseListeners;
+import io.jangada.node.internal.timing.PhaseListener;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
+import io.jangada.raft.Bytes;
 import io.jangada.raft.Settings;
 
 import org.junit.jupiter.api.Test;
@@ -17,7 +20,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /** A delay in virtual time shows in the phase of the part that was stalled, and in no other. */
 final class RequestPhasesTest {
@@ -40,11 +43,18 @@ final class RequestPhasesTest {
         return leader ? cluster.leader() : cluster.follower();
     }
 
-    private <T> CompletableFuture<T> timed(Supplier<CompletableFuture<T>> submit) {
-        List<CompletableFuture<T>> request = new ArrayList<>();
+    private CompletableFuture<?> write(VirtualMember member, PhaseListener listener) {
+        CompletableFuture<ProposalReply<Long>> reply = new CompletableFuture<>();
+        member.member.submit(
+                List.of(
+                        new PendingProposal<>(
+                                Bytes.utf8("1"), 1, false, listener, reply::complete)));
+        return reply;
+    }
+
+    private CompletableFuture<?> timed(Function<PhaseListener, CompletableFuture<?>> submit) {
         sinceNanos = cluster.now();
-        PhaseListeners.attach(this::enter, () -> request.add(submit.get()));
-        return request.getFirst().whenComplete((_, _) -> enter(Phase.SENDING));
+        return submit.apply(this::enter).whenComplete((_, _) -> enter(Phase.SENDING));
     }
 
     private void assertStalledIn(Phase expected, CompletableFuture<?> request, Runnable resume) {
@@ -66,7 +76,7 @@ final class RequestPhasesTest {
         cluster.all().forEach(each -> each.writing = false);
         assertStalledIn(
                 Phase.DISK,
-                timed(() -> member.add(1)),
+                timed(listener -> write(member, listener)),
                 () -> cluster.all().forEach(each -> each.writing = true));
     }
 
@@ -77,7 +87,7 @@ final class RequestPhasesTest {
         cluster.all().forEach(each -> each.writing = each.id.equals(member.id));
         assertStalledIn(
                 Phase.QUORUM,
-                timed(() -> member.add(1)),
+                timed(listener -> write(member, listener)),
                 () -> cluster.all().forEach(each -> each.writing = true));
     }
 
@@ -85,12 +95,12 @@ final class RequestPhasesTest {
     void delayedForwardShowsAsQuorum() {
         VirtualMember follower = member(false);
         cluster.lateForwards = 1;
-        assertStalledIn(Phase.QUORUM, timed(() -> follower.add(1)), () -> {});
+        assertStalledIn(Phase.QUORUM, timed(listener -> write(follower, listener)), () -> {});
     }
 
     @Test
     void missingLeaderShowsAsQuorum() {
-        assertStalledIn(Phase.QUORUM, timed(() -> cluster.get(1).add(1)), () -> {});
+        assertStalledIn(Phase.QUORUM, timed(listener -> write(cluster.get(1), listener)), () -> {});
     }
 
     @ParameterizedTest
@@ -99,7 +109,7 @@ final class RequestPhasesTest {
         VirtualMember member = member(leader);
         member.applying = false;
         member.writing = false;
-        CompletableFuture<?> write = timed(() -> member.add(1));
+        CompletableFuture<?> write = timed(listener -> write(member, listener));
         cluster.run(STALL_NANOS / 2);
         member.writing = true;
         assertStalledIn(Phase.APPLY, write, () -> member.applying = true);
@@ -110,7 +120,7 @@ final class RequestPhasesTest {
         VirtualMember follower = member(false);
         follower.applying = false;
         int forwards = cluster.forwards;
-        CompletableFuture<?> write = timed(() -> follower.add(1));
+        CompletableFuture<?> write = timed(listener -> write(follower, listener));
         cluster.until(() -> cluster.forwards > forwards + 1);
         cluster.run(STALL_NANOS);
         assertThat(phase).isEqualTo(Phase.APPLY);
@@ -122,7 +132,7 @@ final class RequestPhasesTest {
     @ValueSource(booleans = {true, false})
     void pausedDriverShowsAsQueue(boolean leader) {
         VirtualMember member = member(leader);
-        CompletableFuture<?> write = timed(() -> member.add(1));
+        CompletableFuture<?> write = timed(listener -> write(member, listener));
         cluster.freeze(STALL_NANOS);
         cluster.await(write);
         assertThat(nanos.get(Phase.QUEUE)).isGreaterThanOrEqualTo(STALL_NANOS);
@@ -135,7 +145,7 @@ final class RequestPhasesTest {
         cluster.partitioned.add(cluster.leader().id);
         assertStalledIn(
                 Phase.QUORUM,
-                timed(() -> member.member.read(ReadMode.READ_INDEX)),
+                timed(listener -> member.member.readDirect(ReadMode.READ_INDEX, listener)),
                 cluster.partitioned::clear);
     }
 
@@ -148,17 +158,15 @@ final class RequestPhasesTest {
         cluster.run(STALL_NANOS);
         assertStalledIn(
                 Phase.APPLY,
-                timed(() -> member.member.readDirect(ReadMode.READ_INDEX)),
+                timed(listener -> member.member.readDirect(ReadMode.READ_INDEX, listener)),
                 () -> member.applying = true);
     }
 
     @Test
-    void listenerFollowsOnlyTheFirstRequest() {
+    void listenerFollowsOnlyItsOwnRequest() {
         VirtualMember leader = member(true);
         List<Phase> entered = new ArrayList<>();
-        List<CompletableFuture<?>> writes = new ArrayList<>();
-        PhaseListeners.attach(
-                entered::add, () -> writes.addAll(List.of(leader.add(1), leader.add(2))));
+        List<CompletableFuture<?>> writes = List.of(write(leader, entered::add), leader.add(2));
         writes.forEach(cluster::await);
         assertThat(entered).containsExactly(Phase.DISK, Phase.QUORUM, Phase.APPLY);
     }

@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 
 /**
  * The event loop around the {@link Protocol}: drains the inbox, steps the protocol, and executes
@@ -69,13 +70,13 @@ public final class Driver<R> implements Agent, ProtocolRunner {
     private final FlightRecorder recorder;
     private final KnownLeader leader;
     private final EventRouter router;
-    private final Reviewer reviewer;
+    final Reviewer reviewer;
 
     /** Read once in each turn, after the arrival of all its events. */
     private volatile long turnNanos;
 
     /** The boot guard's verdict, and the state that it was derived from. */
-    private Admission admission = Admission.ACCEPTED;
+    Admission admission = Admission.ACCEPTED;
 
     private @Nullable BootState admittedState;
 
@@ -85,8 +86,10 @@ public final class Driver<R> implements Agent, ProtocolRunner {
     /** Whether the last review has left nothing to do, and nothing has asked for another. */
     private boolean steady;
 
-    private volatile Status status;
-    private volatile Members members;
+    // What other threads see of the core.
+    volatile Status status;
+    volatile Members members;
+
     private volatile boolean stopped;
 
     /**
@@ -138,7 +141,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
                         latencies,
                         applyRequests,
                         this::onDiverged);
-        this.router = new EventRouter(this, member, parts, guard);
+        this.router = new EventRouter(this, member, parts, guard, new TreeMap<>());
         this.reviewer = new Reviewer(this, member);
         readAdmission();
         parts.localState.setHint(hint);
@@ -278,7 +281,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             return ticked;
         } finally {
             if (handled < events.size()) {
-                DriverInbox.failRequests(events.subList(handled, events.size()));
+                DriverInbox.discard(events.subList(handled, events.size()));
             }
         }
     }
@@ -516,14 +519,6 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         return leader;
     }
 
-    Reviewer reviewer() {
-        return reviewer;
-    }
-
-    Admission admission() {
-        return admission;
-    }
-
     /** The time of the latest turn. Any thread. */
     public long turnNanos() {
         return turnNanos;
@@ -534,17 +529,9 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         return status;
     }
 
-    void publish(Status next) {
-        status = next;
-    }
-
     /** The latest configuration in this member's log, committed or not. Any thread. */
     public Members members() {
         return members;
-    }
-
-    void publish(Members next) {
-        members = next;
     }
 
     public FlightRecorder recorder() {

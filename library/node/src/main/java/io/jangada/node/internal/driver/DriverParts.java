@@ -7,7 +7,6 @@ import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.apply.CommitDispatcher;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.node.internal.context.ProtocolRunner;
-import io.jangada.node.internal.leadership.LeadershipCoordinator;
 import io.jangada.node.internal.membership.MembershipCoordinator;
 import io.jangada.node.internal.membership.VersionTracker;
 import io.jangada.node.internal.progress.DiskStage;
@@ -46,7 +45,7 @@ public final class DriverParts<R> {
 
     public final ProposalCoordinator<R> proposals;
     final ReadDispatcher reads;
-    final LeadershipCoordinator leadership;
+
     final MembershipCoordinator membership;
     final CommittedLogGuard committedLog;
     final TickPacer pacer;
@@ -88,7 +87,7 @@ public final class DriverParts<R> {
                         protocol.damaged(),
                         recovered.snapshot().lastIncludedIndex());
         this.monitor = new ProgressMonitor(member, runner, slowDisk, lastTickNanos);
-        this.leadership = new LeadershipCoordinator(runner, monitor);
+
         this.membership = new MembershipCoordinator(member, runner, versions);
         this.snapshots =
                 new SnapshotCoordinator(
@@ -152,10 +151,9 @@ public final class DriverParts<R> {
         member.reads().stop();
         reads.failAll(Reason.STOPPED);
         member.applier().stop();
-        leadership.stop();
-        membership.changes().failAll();
+        member.inbox().failRequests(Reason.STOPPED);
         snapshots.saver().discardDeferred();
-        DriverInbox.failRequests(member.inbox().drain());
+        DriverInbox.discard(member.inbox().drain());
         requestQueues.forEach(RequestQueue::stop);
         member.budget().close();
         listeners.stop();

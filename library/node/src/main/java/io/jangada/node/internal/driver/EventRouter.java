@@ -2,6 +2,7 @@ package io.jangada.node.internal.driver;
 
 import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Frame;
+import io.jangada.node.TransferOutcome;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.advice.Advice;
 import io.jangada.node.internal.apply.MachineMismatchException;
@@ -22,13 +23,22 @@ import io.jangada.raft.internal.Raft;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Routes the occasional events, messages and outputs to the features that they concern, and decides
  * nothing. Each of them makes the turn a review. Owned by the driver.
+ *
+ * @param transfers the requested leadership transfers that the protocol has yet to answer, by id
  */
 record EventRouter(
-        Driver<?> driver, MemberContext<?> member, DriverParts<?> parts, BootGuard guard) {
+        Driver<?> driver,
+        MemberContext<?> member,
+        DriverParts<?> parts,
+        BootGuard guard,
+        SortedMap<Long, CompletableFuture<TransferOutcome>> transfers) {
     private static final System.Logger LOG = System.getLogger(Protocol.class.getName());
 
     void handle(DriverInbox.Event event) {
@@ -81,7 +91,11 @@ record EventRouter(
             }
             case DriverInbox.FetchedToApply fetched -> parts.commits.onFetched(fetched);
             case DriverInbox.ChangeRequested change -> parts.membership.onRequested(change);
-            case DriverInbox.TransferRequested transfer -> parts.leadership.request(transfer);
+            case DriverInbox.TransferRequested(var to, var done) -> {
+                long id = transfers.isEmpty() ? 1 : transfers.lastKey() + 1;
+                transfers.put(id, done);
+                driver.step(new ProtocolInput.Transfer(id, to));
+            }
             case DriverInbox.Task(var action) -> action.run();
             case DriverInbox.FatalError(var what, var cause) -> driver.failStop(what, cause);
         }
@@ -140,7 +154,7 @@ record EventRouter(
             case ProtocolOutput.Send _, ProtocolOutput.Core _ -> throw notOccasional(output);
             case ProtocolOutput.Repair repair -> parts.repairs.execute(repair, driver.turnNanos());
             case ProtocolOutput.TransferAnswered(long id, var outcome) ->
-                    parts.leadership.complete(id, outcome);
+                    Objects.requireNonNull(transfers.remove(id)).complete(outcome);
             case ProtocolOutput.ChangeReviewed(var change, boolean admitted) ->
                     parts.membership.onReviewed(change, admitted);
             case ProtocolOutput.GaveWay() -> parts.monitor.onGaveWay();
@@ -173,7 +187,7 @@ record EventRouter(
             }
             case Output.Reconfigured(var next) -> {
                 driver.recorder().recordHeldSteps();
-                driver.publish(next);
+                driver.members = next;
                 parts.membership.tracker().onReconfigured();
                 guard.updateLatest(next); // Before its entry is sent to any follower.
             }
@@ -189,7 +203,7 @@ record EventRouter(
                 parts.reads.retryRejected();
             }
             // The caller may ask for the leader as soon as its future completes.
-            case Output.TransferEnded ignored -> driver.reviewer().publishStatus(raft.status());
+            case Output.TransferEnded ignored -> driver.reviewer.publishStatus(raft.status());
             case Output.FetchSnapshot fetch -> parts.snapshots.installer().fetch(fetch);
             case Output.Restore restore -> parts.snapshots.installer().restore(restore);
         }

@@ -5,6 +5,9 @@ import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.context.KnownLeader;
 import io.jangada.node.internal.context.MemberContext;
+import io.jangada.node.internal.progress.DiskStage;
+import io.jangada.node.internal.progress.ProgressMonitor;
+import io.jangada.node.internal.protocol.ExportStatus;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.queue.RequestQueue;
@@ -60,7 +63,7 @@ final class Reviewer {
                 protocol.isQuiet()
                         ? nanosUntilQuietTick(now)
                         : parts.pacer.sleepNanosMax(protocol, now) * protocol.slowdown();
-        next = Math.min(next, protocol.nanosUntilElection(driver.admission(), now));
+        next = Math.min(next, protocol.nanosUntilElection(driver.admission, now));
         return protocol.awaitsApplier() ? Math.min(next, APPLIER_POLL_NANOS) : next;
     }
 
@@ -80,7 +83,7 @@ final class Reviewer {
         parts.quiescence.followHostLoad();
         boolean ticked =
                 parts.pacer.isTickDue(protocol, now)
-                        || protocol.nanosUntilElection(driver.admission(), now) <= 0;
+                        || protocol.nanosUntilElection(driver.admission, now) <= 0;
         if (ticked) {
             parts.proposals.forwarder().unblock();
         }
@@ -130,8 +133,7 @@ final class Reviewer {
             }
         }
         parts.monitor.update(now);
-        parts.leadership.review(
-                parts.snapshots.strategy().exportStatus(now), parts.repairs.isWorthWaiting());
+        reviewLeadership(parts.monitor, parts.snapshots.strategy().exportStatus(now));
         driver.step(new ProtocolInput.LearnersReviewed());
         parts.proposals.expireSessions(now);
         parts.snapshots.tick(now);
@@ -141,6 +143,22 @@ final class Reviewer {
                 || parts.repairs.state().stage().isPaused()) {
             publishStatus(driver.status()); // A caller may try again from its callback.
             parts.reads.failAll(Reason.BEHIND);
+        }
+    }
+
+    /** Passes the monitor's findings to the protocol, which may choose a successor. */
+    private void reviewLeadership(ProgressMonitor monitor, ExportStatus export) {
+        DiskStage disk = monitor.disk();
+        boolean worthWaiting = parts.repairs.isWorthWaiting();
+        boolean stuck = monitor.apply().isStuck();
+        driver.step(new ProtocolInput.FitnessReviewed(export, disk.shouldTransfer(), stuck));
+        driver.step(new ProtocolInput.LeadershipReviewed(disk.shouldStepDown(), worthWaiting));
+        if (monitor.isQuorumSilent()) {
+            driver.step(new ProtocolInput.HeartbeatsUnanswered());
+        }
+        ProtocolInput.CommitStalled wait = monitor.commitWait();
+        if (wait != null) {
+            driver.step(wait);
         }
     }
 
@@ -195,7 +213,7 @@ final class Reviewer {
                         && !parts.repairs.state().isHalted()
                         && !parts.repairs.awaitsSnapshot()
                         && !parts.monitor.isStalled();
-        driver.publish(status);
+        driver.status = status;
     }
 
     /** Whether every feature can wait for the next tick, or for an event of its own. */
@@ -204,7 +222,7 @@ final class Reviewer {
                 && sound
                 && driver.leader().isEstablished(status.lastApplied())
                 && protocol.isSteady()
-                && protocol.nanosUntilElection(driver.admission(), now)
+                && protocol.nanosUntilElection(driver.admission, now)
                         > parts.pacer.intervalNanosMax()
                 && !parts.membership.isActive()
                 && !parts.repairs.isActive()

@@ -67,7 +67,7 @@ import io.jangada.node.internal.snapshot.SnapshotWorker;
 import io.jangada.node.internal.storage.RecoveryResult;
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.internal.thread.WakeSignal;
-import io.jangada.node.internal.timing.PhaseListeners;
+import io.jangada.node.internal.timing.PhaseListener;
 import io.jangada.node.internal.wal.Lane;
 import io.jangada.node.internal.wire.ProposalId;
 import io.jangada.node.session.RequestId;
@@ -215,7 +215,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
         this.queries = new QueryRunner(applier, config.readsMax(), clock, turnNanos);
         this.indexWaiters = new IndexWaiters(applier, config.readsMax());
         LatencyReporter latencies = new LatencyReporter(clock);
-        wal.start(new WalEvents(inbox, latencies, wakes.disk(), budget), clock::now);
+        wal.start(new WalEvents(inbox, latencies, wakes.disk(), budget), clock);
         SnapshotExporter exporter =
                 machine instanceof DurableStateMachine
                         ? new SnapshotExporter(
@@ -274,7 +274,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
                 new CatchUpWorker(
                         driver,
                         hint,
-                        () -> startRead(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED),
+                        () -> startRead(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED, null),
                         budget.idle.hintPauseNanos());
         this.readiness = new ReadinessRules(driver, catchUp, guard, this::stats, inbox);
         this.watchdog =
@@ -284,6 +284,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
                         config.requestTimeout(),
                         proposals,
                         reads,
+                        inbox,
                         driver.parts.requestQueues,
                         watchdogSignal);
         this.sessions = new SessionProposer<>(this, applier.entries().sessions().hasCodec());
@@ -325,14 +326,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     public CompletableFuture<Outcome<R>> propose(Bytes command) {
         CompletableFuture<Outcome<R>> outcome = new CompletableFuture<>();
         ProposalCompletion<R> completion = reply -> outcome.complete(reply.toOutcome());
-        submit(
-                List.of(
-                        new PendingProposal<>(
-                                command,
-                                command.size(),
-                                false,
-                                PhaseListeners.take(),
-                                completion)));
+        submit(List.of(new PendingProposal<>(command, command.size(), false, null, completion)));
         return outcome;
     }
 
@@ -452,7 +446,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
 
     @Override
     public CompletableFuture<ReadOutcome> read(ReadMode mode) {
-        return queued(startRead(mode, PendingReads.Kind.APPLIED));
+        return queued(startRead(mode, PendingReads.Kind.APPLIED, null));
     }
 
     /**
@@ -461,15 +455,17 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
      * thread applies a command, and delays heartbeats while it runs. It should only pass the read
      * on to another thread.
      */
-    public CompletableFuture<ReadOutcome> readDirect(ReadMode mode) {
-        return queued(startRead(mode, PendingReads.Kind.DIRECT));
+    public CompletableFuture<ReadOutcome> readDirect(
+            ReadMode mode, @Nullable PhaseListener listener) {
+        return queued(startRead(mode, PendingReads.Kind.DIRECT, listener));
     }
 
-    private CompletableFuture<ReadOutcome> startRead(ReadMode mode, PendingReads.Kind kind) {
+    private CompletableFuture<ReadOutcome> startRead(
+            ReadMode mode, PendingReads.Kind kind, @Nullable PhaseListener listener) {
         if (driver.isBehind()) {
             return CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.BEHIND));
         }
-        CompletableFuture<ReadOutcome> read = catchUp.track(reads.offer(mode, kind));
+        CompletableFuture<ReadOutcome> read = catchUp.track(reads.offer(mode, kind, listener));
         wakes.driver().run();
         return read;
     }
@@ -618,12 +614,12 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
 
     private <O> CompletableFuture<O> askDriver(
             DriverInbox.Event request, CompletableFuture<O> done, Function<Reason, O> failure) {
-        inbox.report(request);
+        inbox.request(request, done, failure);
         if (driver.isStopped()) {
             // The event may have been queued after the driver failed all pending requests.
             done.complete(failure.apply(Reason.STOPPED));
         }
-        return watchdog.track(done, failure);
+        return queued(done);
     }
 
     @Override

@@ -6,7 +6,6 @@ import io.jangada.node.Reason;
 import io.jangada.node.SessionOutcome;
 import io.jangada.node.internal.queue.PendingProposal;
 import io.jangada.node.internal.session.ProposalReply;
-import io.jangada.node.internal.timing.PhaseListeners;
 import io.jangada.node.internal.wire.SessionCommand;
 import io.jangada.node.session.RequestId;
 import io.jangada.node.session.SessionError;
@@ -52,7 +51,7 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
                             request.ordered().encode(),
                             command.size(),
                             true,
-                            PhaseListeners.take(),
+                            null,
                             reply -> {
                                 listener.onOutcome(position, outcomeOf(reply));
                                 return true;
@@ -85,12 +84,7 @@ record SessionProposer<R>(Member<R> member, boolean hasCodec) {
     private CompletableFuture<ProposalReply<R>> submit(SessionCommand command, int commandBytes) {
         CompletableFuture<ProposalReply<R>> reply = new CompletableFuture<>();
         var pending =
-                new PendingProposal<R>(
-                        command.encode(),
-                        commandBytes,
-                        true,
-                        PhaseListeners.take(),
-                        reply::complete);
+                new PendingProposal<R>(command.encode(), commandBytes, true, null, reply::complete);
         member.submit(List.of(pending));
         return reply;
     }

@@ -21,7 +21,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Tracks membership changes in progress: those requested on this member, which a follower forwards
@@ -183,19 +182,11 @@ public final class MembershipChanges {
     }
 
     public void expire(long now) {
-        failMatching(pending -> pending.deadline() <= now, Reason.TIMED_OUT);
-    }
-
-    public void failAll() {
-        failMatching(ignored -> true, Reason.STOPPED);
-    }
-
-    private void failMatching(Predicate<PendingChange> which, Reason why) {
         List<PendingChange> failed = new ArrayList<>();
-        inProgress.values().removeIf(pending -> which.test(pending) && failed.add(pending));
+        inProgress.values().removeIf(pending -> pending.deadline() <= now && failed.add(pending));
         for (PendingChange pending : failed) {
             if (pending.done() != null) {
-                pending.done().complete(new ChangeOutcome.Unknown(why));
+                pending.done().complete(new ChangeOutcome.Unknown(Reason.TIMED_OUT));
             }
         }
     }

@@ -330,7 +330,7 @@ public final class ProposalCoordinator<R> {
         for (int i = 0; i < sizes.length; i++) {
             sizes[i] = commands.get(i).size();
         }
-        return Sizes.of(sizes);
+        return Sizes.owned(sizes);
     }
 
     /** Returns a Forward message as the core should see it, with the time before its commands. */

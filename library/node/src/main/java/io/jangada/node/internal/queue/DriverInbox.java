@@ -28,8 +28,12 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /**
@@ -161,6 +165,7 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
     private ArrayList<Event> urgent = new ArrayList<>();
     private final PayloadQueue appends = new PayloadQueue();
     private final PayloadQueue chunks = new PayloadQueue();
+    private final Queue<Consumer<Reason>> requests = new ConcurrentLinkedQueue<>();
     private int controlFrames;
     private long dropped;
 
@@ -188,22 +193,34 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
         this.wake = wake;
     }
 
-    /**
-     * Fails the requests among these events with {@link Reason#STOPPED}, and closes their
-     * snapshots.
-     */
-    public static void failRequests(List<Event> events) {
+    /** Closes the snapshots among events that the driver will not handle. */
+    public static void discard(List<Event> events) {
         for (Event event : events) {
-            if (event instanceof TransferRequested(var to, var done)) {
-                done.complete(new TransferOutcome.Failed(Reason.STOPPED));
-            } else if (event instanceof ChangeRequested(var expected, var next, var done)) {
-                done.complete(new ChangeOutcome.Unknown(Reason.STOPPED));
-            } else if (event instanceof SnapshotCaptured(var index, var image) && image != null) {
+            if (event instanceof SnapshotCaptured(var _, var image) && image != null) {
                 image.close();
-            } else if (event instanceof ExportCaptured(var index, var image) && image != null) {
+            } else if (event instanceof ExportCaptured(var _, var image) && image != null) {
                 image.close();
             }
         }
+    }
+
+    /**
+     * Adds a caller's request, which {@link #failRequests} reaches until {@code done} completes.
+     */
+    public <O> void request(Event event, CompletableFuture<O> done, Function<Reason, O> failure) {
+        Consumer<Reason> fail = why -> done.complete(failure.apply(why));
+        requests.add(fail);
+        var _ = done.whenComplete((_, _) -> requests.remove(fail));
+        report(event);
+    }
+
+    boolean hasRequests() {
+        return !requests.isEmpty();
+    }
+
+    /** Answers the callers of all open requests, whether or not the driver has begun them. */
+    public void failRequests(Reason why) {
+        List.copyOf(requests).forEach(fail -> fail.accept(why));
     }
 
     @Override

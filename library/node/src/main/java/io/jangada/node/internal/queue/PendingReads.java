@@ -5,7 +5,6 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.timing.PhaseListener;
-import io.jangada.node.internal.timing.PhaseListeners;
 
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +36,7 @@ public final class PendingReads {
         public final Kind kind;
         final List<CompletableFuture<ReadOutcome>> reads = new ArrayList<>();
 
-        private @Nullable List<PhaseListener> listeners;
+        private final List<PhaseListener> listeners = new ArrayList<>();
 
         /** Set when the driver takes the batch. */
         public long deadline;
@@ -53,17 +52,15 @@ public final class PendingReads {
         private void add(CompletableFuture<ReadOutcome> read, @Nullable PhaseListener listener) {
             reads.add(read);
             if (listener != null) {
-                if (listeners == null) {
-                    listeners = new ArrayList<>();
-                }
+
                 listeners.add(listener);
             }
         }
 
         /** Driver thread. */
         public void enter(Phase phase) {
-            if (listeners != null) {
-                listeners.forEach(listener -> listener.enter(phase));
+            for (int i = 0; i < listeners.size(); i++) {
+                listeners.get(i).enter(phase);
             }
         }
     }
@@ -94,14 +91,15 @@ public final class PendingReads {
      * state machine.
      */
     public CompletableFuture<ReadOutcome> offerWithoutApply() {
-        return offer(ReadMode.READ_INDEX, Kind.WITHOUT_APPLY);
+        return offer(ReadMode.READ_INDEX, Kind.WITHOUT_APPLY, null);
     }
 
     /** Adds a read and returns its future, which is already complete if the read is rejected. */
-    public CompletableFuture<ReadOutcome> offer(ReadMode mode, Kind kind) {
+    public CompletableFuture<ReadOutcome> offer(
+            ReadMode mode, Kind kind, @Nullable PhaseListener listener) {
         int reserve = kind == Kind.WITHOUT_APPLY ? WITHOUT_APPLY_RESERVE : 0;
         CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
-        PhaseListener listener = PhaseListeners.take();
+
         Reason refused;
         synchronized (this) {
             if (!stopped && count - reserve < countMax) {

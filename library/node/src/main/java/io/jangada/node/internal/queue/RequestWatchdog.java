@@ -5,11 +5,6 @@ import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
 
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
@@ -27,7 +22,7 @@ public final class RequestWatchdog implements Agent {
     private final PendingProposals<?> proposals;
     private final PendingReads reads;
     private final List<RequestQueue<?>> queues;
-    private final Set<Consumer<Reason>> tracked = ConcurrentHashMap.newKeySet();
+    private final DriverInbox inbox;
     private final Runnable wake;
     private volatile boolean alerted;
     private volatile boolean asleep;
@@ -50,6 +45,7 @@ public final class RequestWatchdog implements Agent {
             long requestTimeoutNanos,
             PendingProposals<?> proposals,
             PendingReads reads,
+            DriverInbox inbox,
             List<RequestQueue<?>> queues,
             Runnable wake) {
         this.wake = wake;
@@ -58,18 +54,9 @@ public final class RequestWatchdog implements Agent {
 
         this.proposals = proposals;
         this.reads = reads;
+        this.inbox = inbox;
         this.queues = queues;
         this.driverTurn = driverTurn;
-    }
-
-    /** Covers a request that only the driver holds, and returns it. Any thread. */
-    public <O> CompletableFuture<O> track(
-            CompletableFuture<O> request, Function<Reason, O> failure) {
-        Consumer<Reason> fail = why -> request.complete(failure.apply(why));
-        tracked.add(fail);
-        var _ = request.whenComplete((outcome, thrown) -> tracked.remove(fail));
-        alert();
-        return request;
     }
 
     /**
@@ -123,7 +110,7 @@ public final class RequestWatchdog implements Agent {
     private boolean hasRequests() {
         return reads.hasUnanswered()
                 || proposals.hasUnanswered()
-                || !tracked.isEmpty()
+                || inbox.hasRequests()
                 || queues.stream().anyMatch(queue -> queue.size() > 0);
     }
 
@@ -131,6 +118,6 @@ public final class RequestWatchdog implements Agent {
         proposals.abandon(now, why);
         reads.take(now);
         reads.expire(now, why);
-        List.copyOf(tracked).forEach(fail -> fail.accept(why));
+        inbox.failRequests(why);
     }
 }

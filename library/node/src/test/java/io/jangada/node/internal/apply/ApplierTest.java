@@ -107,7 +107,7 @@ class ApplierTest {
     @Test
     void readWaitsUntilItsIndexIsApplied() {
         CompletableFuture<ReadOutcome> read =
-                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED);
+                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED, null);
         applier.read(2, reads.take(0).getFirst());
         applier.apply(1, List.of(Payload.NO_OP), _ -> 1);
         applier.doWork();
@@ -124,7 +124,7 @@ class ApplierTest {
         nanosPerUnit = TURN_NANOS_MAX / 2;
         PendingProposal<Long> first = offer("1");
         CompletableFuture<ReadOutcome> read =
-                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED);
+                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED, null);
         applier.read(1, reads.take(0).getFirst());
         applier.apply(
                 1,
@@ -180,7 +180,7 @@ class ApplierTest {
 
     private CompletableFuture<ReadOutcome> readDirect(long readIndex) {
         CompletableFuture<ReadOutcome> read =
-                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.DIRECT);
+                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.DIRECT, null);
         applier.read(readIndex, reads.take(0).getFirst());
         return read;
     }
@@ -355,7 +355,7 @@ class ApplierTest {
         applier.doWork();
         List<Bytes> image = chunksOf(capturedSnapshots().getFirst().image());
         CompletableFuture<ReadOutcome> read =
-                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED);
+                reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED, null);
         applier.read(9, reads.take(0).getFirst());
         SnapshotChunkQueue chunks = chunkQueue(9);
         applier.restore(chunks);

@@ -26,6 +26,7 @@ final class RequestWatchdogTest {
                     3 * PERIOD_NANOS,
                     new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED),
                     reads,
+                    new DriverInbox(1, 1, 1, () -> {}, MemoryShare.UNLIMITED),
                     List.of(),
                     () -> wakes++);
 

@@ -5,7 +5,6 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.timing.PhaseListener;
-import io.jangada.node.internal.timing.PhaseListeners;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -27,7 +27,7 @@ final class LoopBatcher<W> implements Runnable {
 
     private final Executor eventLoop;
     private final Consumer<List<W>> propose;
-    private final Consumer<Consumer<ReadOutcome>> readIndex;
+    private final BiConsumer<@Nullable PhaseListener, Consumer<ReadOutcome>> readIndex;
     private final Semaphore readPermits;
 
     // Guarded by this. Each element belongs to an admitted call, which bounds their number.
@@ -43,13 +43,13 @@ final class LoopBatcher<W> implements Runnable {
     }
 
     /**
-     * @param readIndex requests a read index, and calls its argument with the outcome
+     * @param readIndex requests a read index, and calls its second argument with the outcome
      * @param readPermits one for each pending read; without one, a read fails as busy
      */
     LoopBatcher(
             Executor eventLoop,
             Consumer<List<W>> propose,
-            Consumer<Consumer<ReadOutcome>> readIndex,
+            BiConsumer<@Nullable PhaseListener, Consumer<ReadOutcome>> readIndex,
             Semaphore readPermits) {
         this.eventLoop = eventLoop;
         this.propose = propose;
@@ -135,12 +135,11 @@ final class LoopBatcher<W> implements Runnable {
      * The batch is closed before the request, so the index is never older than any of its reads.
      */
     private void requestReadIndex(List<Read> batch) {
-        Runnable request = () -> readIndex.accept(outcome -> complete(batch, outcome));
-        if (batch.stream().anyMatch(read -> read.listener != null)) {
-            PhaseListeners.attach(phase -> batch.forEach(read -> enter(read, phase)), request);
-        } else {
-            request.run();
-        }
+        PhaseListener listener =
+                batch.stream().anyMatch(read -> read.listener != null)
+                        ? phase -> batch.forEach(read -> enter(read, phase))
+                        : null;
+        readIndex.accept(listener, outcome -> complete(batch, outcome));
     }
 
     private void complete(List<Read> batch, ReadOutcome outcome) {

@@ -22,6 +22,7 @@ import io.jangada.node.ReadOutcome;
 import io.jangada.node.Reason;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Clock;
+import io.jangada.node.internal.timing.PhaseListener;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
@@ -150,8 +151,8 @@ public final class Replica implements TimerHost {
      * metrics}. {@code callback} usually runs on the Raft thread, so it must only pass the read on
      * to another thread.
      */
-    public void readDirect(Consumer<ReadOutcome> callback) {
-        CompletableFuture<?> _ = node.readDirect(settings.reads()).thenAccept(callback);
+    public void readDirect(@Nullable PhaseListener listener, Consumer<ReadOutcome> callback) {
+        CompletableFuture<?> _ = node.readDirect(settings.reads(), listener).thenAccept(callback);
     }
 
     /** Counts a read if it has failed or was slow. */
@@ -297,7 +298,7 @@ public final class Replica implements TimerHost {
     @Override
     public void confirmLeadership(Consumer<Boolean> callback) {
         CompletableFuture<?> _ =
-                node.readDirect(ReadMode.READ_INDEX)
+                node.readDirect(ReadMode.READ_INDEX, null)
                         .thenAccept(outcome ->
                                 callback.accept(
                                         outcome instanceof ReadOutcome.Ready && isLeader()));

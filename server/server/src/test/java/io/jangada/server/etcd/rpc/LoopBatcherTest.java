@@ -33,7 +33,10 @@ final class LoopBatcherTest {
 
     private LoopBatcher<String> batcherOn(Executor loop) {
         return new LoopBatcher<>(
-                loop, batch -> batchSizes.add(batch.size()), requests::add, permits);
+                loop,
+                batch -> batchSizes.add(batch.size()),
+                (_, callback) -> requests.add(callback),
+                permits);
     }
 
     private void execute(Runnable task) {
