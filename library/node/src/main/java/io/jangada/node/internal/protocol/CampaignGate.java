@@ -65,9 +65,4 @@ final class CampaignGate {
         heldTerm = 0;
         timers.stop(RuleTimer.TIMEOUT_NOW_HOLD);
     }
-
-    void transcribe(StateCodec codec) {
-        heldFrom = codec.server(heldFrom);
-        heldTerm = codec.number(heldTerm);
-    }
 }

@@ -206,11 +206,4 @@ final class CopySearch {
         others.remove(raft.status().self());
         return others;
     }
-
-    void transcribe(StateCodec codec) {
-        if (codec.flag(current != null)) {
-            current = current == null ? new RepairAttempt(DamagedEntries.BLANK) : current;
-            current.transcribe(codec);
-        }
-    }
 }

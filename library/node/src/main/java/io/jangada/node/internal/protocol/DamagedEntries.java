@@ -13,12 +13,11 @@ import java.util.TreeMap;
  * no rule reads.
  */
 public final class DamagedEntries {
-    static final DamagedEntry BLANK = new DamagedEntry(0, 0, false, false, "");
 
     private final TreeMap<Long, DamagedEntry> byIndex = new TreeMap<>();
-    private long reports;
-    private long foundCount;
-    private long repairedCount;
+    private transient long reports;
+    private transient long foundCount;
+    private transient long repairedCount;
 
     /** Returns false if the entry was known to be damaged. */
     boolean add(DamagedEntry entry) {
@@ -88,18 +87,5 @@ public final class DamagedEntries {
 
     public long repairedCount() {
         return repairedCount;
-    }
-
-    void transcribe(StateCodec codec) {
-        codec.list(byIndex.values(), BLANK, entry -> transcribe(codec, entry)).forEach(this::add);
-    }
-
-    static DamagedEntry transcribe(StateCodec codec, DamagedEntry entry) {
-        return new DamagedEntry(
-                codec.number(entry.index()),
-                codec.number(entry.term()),
-                codec.flag(entry.wasDurable()),
-                codec.flag(entry.mayBeConfiguration()),
-                codec.text(entry.where()));
     }
 }

@@ -23,13 +23,6 @@ final class FollowerReports {
      */
     record Barrier(long index, long sequence, long startNanos) {
         static final Barrier NONE = new Barrier(0, 0, 0);
-
-        Barrier transcribe(StateCodec codec) {
-            return codec.flag(sequence > 0)
-                    ? new Barrier(
-                            codec.number(index), codec.number(sequence), codec.instant(startNanos))
-                    : NONE;
-        }
     }
 
     private static final class Follower {
@@ -195,19 +188,5 @@ final class FollowerReports {
 
     private Follower follower(ServerId peer) {
         return followers.getOrDefault(peer, UNASKED);
-    }
-
-    void transcribe(StateCodec codec) {
-        lastSequence = codec.number(lastSequence);
-        newestBarrier = newestBarrier.transcribe(codec);
-        for (ServerId id : codec.servers(followers.keySet())) {
-            Follower each = followers.computeIfAbsent(id, ignored -> new Follower());
-            each.askedSequence = codec.number(each.askedSequence);
-            each.askedAtNanos = codec.instant(each.askedAtNanos);
-            each.seenSequence = codec.number(each.seenSequence);
-            each.appliedIndex = codec.number(each.appliedIndex);
-            each.behind = codec.flag(each.behind);
-            each.activity = codec.choice(each.activity, Activity.values());
-        }
     }
 }

@@ -181,14 +181,4 @@ final class HandOverPolicy {
     private static long doubled(long backoffNanos) {
         return Math.clamp(2 * backoffNanos, BACKOFF_MIN_NANOS, BACKOFF_MAX_NANOS);
     }
-
-    void transcribe(StateCodec codec) {
-        stuckLeader.transcribe(codec);
-        unfitBackoffNanos = codec.number(unfitBackoffNanos);
-        triedTargets.addAll(codec.servers(triedTargets));
-        declined = codec.flag(declined);
-        exportsFailed = codec.flag(exportsFailed);
-        priorityBackoffNanos = codec.number(priorityBackoffNanos);
-        wasLeader = codec.flag(wasLeader);
-    }
 }

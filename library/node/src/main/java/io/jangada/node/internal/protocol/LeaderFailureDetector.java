@@ -194,11 +194,4 @@ final class LeaderFailureDetector {
             }
         }
     }
-
-    void transcribe(StateCodec codec) {
-        suspect = codec.server(suspect);
-        campaignDelayNanos = codec.number(campaignDelayNanos);
-        stickinessEnded = codec.flag(stickinessEnded);
-        campaign = codec.choice(campaign, Campaign.values());
-    }
 }

@@ -212,13 +212,4 @@ final class LeadershipTransfers {
             state.emit(new ProtocolOutput.TransferAnswered(requestId, outcome));
         }
     }
-
-    void transcribe(StateCodec codec) {
-        candidates = codec.servers(candidates);
-        barrier = barrier.transcribe(codec);
-        motive = codec.choice(motive, Motive.values());
-        requestId = codec.number(requestId);
-        lastTicket = codec.number(lastTicket);
-        running = codec.flag(running);
-    }
 }

@@ -58,8 +58,4 @@ final class LeaseReadGuard {
                 ? voter + " does not report its election timeout"
                 : voter + " has an election timeout of " + millis + " ms";
     }
-
-    void transcribe(StateCodec codec) {
-        lastCause = codec.text(lastCause);
-    }
 }

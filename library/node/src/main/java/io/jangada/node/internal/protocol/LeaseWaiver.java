@@ -54,9 +54,4 @@ final class LeaseWaiver {
     boolean isLeaseUsable() {
         return state == State.LEASE_USABLE;
     }
-
-    void transcribe(StateCodec codec) {
-        state = codec.choice(state, State.values());
-        revokingTicket = codec.number(revokingTicket);
-    }
 }

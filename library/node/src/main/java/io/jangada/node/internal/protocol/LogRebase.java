@@ -121,10 +121,4 @@ final class LogRebase {
             state.step(new Input.SnapshotReceived(checkpoint));
         }
     }
-
-    void transcribe(StateCodec codec) {
-        forced = codec.flag(forced);
-        checkpointIndex = codec.number(checkpointIndex);
-        replayIndex = codec.number(replayIndex);
-    }
 }

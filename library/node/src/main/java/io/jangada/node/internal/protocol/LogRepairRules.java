@@ -208,8 +208,4 @@ public final class LogRepairRules {
         }
         return Availability.INTACT;
     }
-
-    void transcribe(StateCodec codec) {
-        storing = codec.flag(storing);
-    }
 }

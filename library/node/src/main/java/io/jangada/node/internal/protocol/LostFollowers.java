@@ -40,8 +40,4 @@ final class LostFollowers {
             state.step(new Input.Lost(followers.removeFirst()));
         }
     }
-
-    void transcribe(StateCodec codec) {
-        followers = new TreeSet<>(codec.servers(followers));
-    }
 }

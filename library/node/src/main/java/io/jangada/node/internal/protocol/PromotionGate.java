@@ -85,20 +85,4 @@ final class PromotionGate {
             }
         }
     }
-
-    void transcribe(StateCodec codec) {
-        Input.ChangeMembers blank = new Input.ChangeMembers(0, raft.members(), raft.members());
-        held =
-                codec.list(
-                        held, new HeldChange(blank, Barrier.NONE), each -> transcribe(codec, each));
-    }
-
-    private static HeldChange transcribe(StateCodec codec, HeldChange held) {
-        return new HeldChange(
-                new Input.ChangeMembers(
-                        codec.number(held.change.ticket()),
-                        codec.members(held.change.expected()),
-                        codec.members(held.change.next())),
-                held.barrier.transcribe(codec));
-    }
 }

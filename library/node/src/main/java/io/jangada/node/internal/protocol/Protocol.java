@@ -7,7 +7,6 @@ import io.jangada.node.internal.wire.RepairMessage;
 import io.jangada.node.internal.wire.RepairMessage.EntryRequest;
 import io.jangada.node.internal.wire.RepairMessage.EntryResponse;
 import io.jangada.node.storage.Payload;
-import io.jangada.raft.Bytes;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Snapshot;
@@ -520,28 +519,8 @@ public final class Protocol {
         return state.damaged;
     }
 
-    /** Encodes all state beside the core's. Equal states have equal bytes, whatever the time. */
-    public Bytes encodeRules() {
-        StateCodec codec = new StateCodec(state.now());
-        transcribe(codec);
-        return codec.toBytes();
-    }
-
-    /** Takes over {@code core}. The timers of {@code rules} resume at the first step. */
-    public static Protocol decode(Raft core, Bytes rules, ProtocolSettings settings) {
-        Protocol protocol = new Protocol(core, settings, false);
-        protocol.transcribe(new StateCodec(rules));
-        return protocol;
-    }
-
-    private void transcribe(StateCodec codec) {
-        startup = codec.choice(startup, Startup.values());
-        state.transcribe(codec);
-        leaseGuard.transcribe(codec);
-        repairs.transcribe(codec);
-        search.transcribe(codec);
-        promotions.transcribe(codec);
-        rebase.transcribe(codec);
-        seedElection.transcribe(codec);
+    /** Takes over {@code core}, with the rules in their initial state, for the model checker. */
+    public static Protocol around(Raft core, ProtocolSettings settings) {
+        return new Protocol(core, settings, false);
     }
 }

@@ -48,9 +48,9 @@ final class ProtocolState {
     final long timeoutNanos;
 
     /** Those of the step in progress. */
-    Facts facts = Facts.healthy(0);
+    transient Facts facts = Facts.healthy(0);
 
-    private @Nullable List<ProtocolOutput> outputs;
+    private transient @Nullable List<ProtocolOutput> outputs;
 
     ProtocolState(Raft raft, ProtocolSettings settings) {
         this.raft = raft;
@@ -258,22 +258,5 @@ final class ProtocolState {
     boolean isPrefixLost() {
         Status status = raft.status();
         return status.commitIndex() < status.snapshotIndex();
-    }
-
-    void transcribe(StateCodec codec) {
-        timers.transcribe(codec);
-        damaged.transcribe(codec);
-        failover.transcribe(codec);
-        waiver.transcribe(codec);
-        readmission.transcribe(codec);
-        campaigns.transcribe(codec);
-        reports.transcribe(codec);
-        lostFollowers.transcribe(codec);
-        transfers.transcribe(codec);
-        handOvers.transcribe(codec);
-        stalledCommits.transcribe(codec);
-        turns.transcribe(codec);
-        replacement.transcribe(codec);
-        quiescence.transcribe(codec);
     }
 }

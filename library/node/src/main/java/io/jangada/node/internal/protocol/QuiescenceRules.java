@@ -297,13 +297,4 @@ final class QuiescenceRules {
             }
         }
     }
-
-    void transcribe(StateCodec codec) {
-        phase = codec.choice(phase, Phase.values());
-        skippedNanos = codec.number(skippedNanos);
-        slowdown = (int) codec.number(slowdown);
-        unreachable = codec.servers(unreachable);
-        awaited.addAll(codec.servers(awaited));
-        calls.transcribe(codec);
-    }
 }

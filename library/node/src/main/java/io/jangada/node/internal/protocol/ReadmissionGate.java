@@ -24,7 +24,7 @@ final class ReadmissionGate {
     private LogPosition reached = LogPosition.START;
 
     /** The last observed admission, if it restricts nothing. It is derived, and no state. */
-    private @Nullable Admission unrestricted;
+    private transient @Nullable Admission unrestricted;
 
     ReadmissionGate(Raft raft) {
         this.raft = raft;
@@ -121,9 +121,5 @@ final class ReadmissionGate {
                                 && !peer.probing()
                                 && peer.nextIndex() <= peer.matchIndex() + 1
                                 && rejected.prevLogIndex() == peer.nextIndex() - 1);
-    }
-
-    void transcribe(StateCodec codec) {
-        reached = new LogPosition(codec.number(reached.index()), codec.number(reached.term()));
     }
 }

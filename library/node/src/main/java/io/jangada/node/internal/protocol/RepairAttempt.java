@@ -79,15 +79,4 @@ final class RepairAttempt {
         }
         return new MissingCopy(entry.index(), entry.term(), entry.where(), answers);
     }
-
-    void transcribe(StateCodec codec) {
-        entry = DamagedEntries.transcribe(codec, entry);
-        for (ServerId peer : codec.servers(responses.keySet())) {
-            Response said = responses.getOrDefault(peer, new Response(Availability.UNKNOWN, 0));
-            onResponse(
-                    peer,
-                    codec.choice(said.availability, Availability.values()),
-                    codec.number(said.durableTerm));
-        }
-    }
 }

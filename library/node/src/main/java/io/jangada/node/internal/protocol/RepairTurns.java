@@ -95,10 +95,4 @@ final class RepairTurns {
         state.timers.start(RuleTimer.TURN_HOLD, HOLD_TIMEOUTS * state.timeoutNanos);
         return true;
     }
-
-    void transcribe(StateCodec codec) {
-        holder = codec.server(holder);
-        asked = codec.server(asked);
-        granted = codec.flag(granted);
-    }
 }

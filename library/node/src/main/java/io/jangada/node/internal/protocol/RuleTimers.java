@@ -8,8 +8,8 @@ final class RuleTimers {
     private static final long STOPPED = -1;
 
     private final long[] remainingNanos = new long[RuleTimer.values().length];
-    private boolean clockKnown;
-    private long now;
+    private transient boolean clockKnown;
+    private transient long now;
     private long uptimeNanos;
 
     RuleTimers() {
@@ -68,9 +68,5 @@ final class RuleTimers {
             start(timer, condition ? nanos : STOPPED);
         }
         return condition && !isRunning(timer);
-    }
-
-    void transcribe(StateCodec codec) {
-        Arrays.setAll(remainingNanos, i -> codec.number(remainingNanos[i]));
     }
 }

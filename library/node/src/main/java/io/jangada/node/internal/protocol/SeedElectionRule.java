@@ -48,8 +48,4 @@ final class SeedElectionRule {
         }
         return awaited.isEmpty();
     }
-
-    void transcribe(StateCodec codec) {
-        granted = new TreeSet<>(codec.servers(granted));
-    }
 }

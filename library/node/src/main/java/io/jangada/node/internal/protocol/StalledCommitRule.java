@@ -95,9 +95,4 @@ final class StalledCommitRule {
                 .map(this::activityOf)
                 .anyMatch(activity -> activity != Activity.IDLE && activity != Activity.UNABLE);
     }
-
-    void transcribe(StateCodec codec) {
-        barrier = barrier.transcribe(codec);
-        doublings = (int) codec.number(doublings);
-    }
 }

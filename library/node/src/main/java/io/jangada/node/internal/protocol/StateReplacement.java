@@ -192,17 +192,4 @@ public final class StateReplacement {
         return now - progressAtNanos
                 >= (STALLED_TIMEOUTS * timeoutNanos + 2 * seekingNanos) << failures;
     }
-
-    void transcribe(StateCodec codec) {
-        stage = codec.choice(stage, Stage.values());
-        seekingNanos = codec.number(seekingNanos);
-        if (stage != Stage.INTACT) {
-            enteredAtNanos = codec.instant(enteredAtNanos);
-            aidedAtNanos = codec.instant(aidedAtNanos);
-            progressAtNanos = codec.instant(progressAtNanos);
-            downloadedBytes = codec.number(downloadedBytes);
-            failures = (int) codec.number(failures);
-            probeIndex = codec.number(probeIndex);
-        }
-    }
 }

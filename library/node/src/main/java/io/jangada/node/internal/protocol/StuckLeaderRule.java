@@ -40,10 +40,4 @@ final class StuckLeaderRule {
                 .filter(id -> now - aheadSinceNanos.getOrDefault(id, now) >= leadNanos)
                 .toList();
     }
-
-    void transcribe(StateCodec codec) {
-        for (ServerId id : codec.servers(aheadSinceNanos.keySet())) {
-            aheadSinceNanos.put(id, codec.instant(aheadSinceNanos.getOrDefault(id, 0L)));
-        }
-    }
 }

@@ -83,8 +83,4 @@ final class WakeCalls {
         peers.remove(status.self());
         peers.forEach(this::send);
     }
-
-    void transcribe(StateCodec codec) {
-        callers.addAll(codec.servers(callers));
-    }
 }

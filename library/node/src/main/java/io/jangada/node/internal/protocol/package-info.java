@@ -4,8 +4,8 @@
  * io.jangada.node.internal.protocol.Protocol}.
  *
  * <p>Nothing here reads a clock, takes a lock, logs or does I/O. A new rule keeps its timeouts in
- * {@code RuleTimers}, reads its surroundings from {@code Facts}, acts through a {@code
- * ProtocolOutput}, and adds its fields to the encoding.
+ * {@code RuleTimers}, reads its surroundings from {@code Facts}, and acts through a {@code
+ * ProtocolOutput}. The model checker copies and compares its fields, except {@code transient} ones.
  */
 @NullMarked
 package io.jangada.node.internal.protocol;

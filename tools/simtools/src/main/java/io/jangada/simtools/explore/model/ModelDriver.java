@@ -125,7 +125,7 @@ public final class ModelDriver {
         Raft core =
                 Raft.decode(
                         Bytes.owned(before.memory().core().bytes), SETTINGS, SHORTEST, probes::add);
-        protocol = Protocol.decode(core, before.memory().rules(), settings());
+        protocol = RuleCodec.decode(core, before.memory().rules(), settings());
     }
 
     static ServerState startEmpty(ModelBounds bounds, Reductions reductions, int self) {
@@ -556,7 +556,7 @@ public final class ModelDriver {
                 bounds,
                 new ServerState.Memory(
                         core,
-                        protocol.encodeRules(),
+                        RuleCodec.encode(protocol),
                         download,
                         isDamaged(),
                         firstSuspectIndex,

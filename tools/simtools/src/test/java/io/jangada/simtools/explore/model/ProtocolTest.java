@@ -1,10 +1,16 @@
-package io.jangada.node.internal.protocol;
+package io.jangada.simtools.explore.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.node.TransferOutcome;
 import io.jangada.node.boot.LogPosition;
 import io.jangada.node.internal.observe.Observer;
+import io.jangada.node.internal.protocol.ExportStatus;
+import io.jangada.node.internal.protocol.Facts;
+import io.jangada.node.internal.protocol.Protocol;
+import io.jangada.node.internal.protocol.ProtocolInput;
+import io.jangada.node.internal.protocol.ProtocolOutput;
+import io.jangada.node.internal.protocol.ProtocolSettings;
 import io.jangada.node.internal.protocol.StateReplacement.Source;
 import io.jangada.node.internal.protocol.StateReplacement.Stage;
 import io.jangada.node.internal.protocol.admission.Admission;
@@ -43,6 +49,7 @@ class ProtocolTest {
             ProtocolSettings.shipped(
                     Settings.of(100, 1000), (min, max) -> min, Probes.NONE, Observer.NONE);
 
+    private long originMillis;
     private long lastMillis;
     private Protocol protocol = follower();
     private Admission admission = Admission.ACCEPTED;
@@ -56,15 +63,16 @@ class ProtocolTest {
     }
 
     private List<ProtocolOutput> step(long millis, ProtocolInput input) {
-        Facts facts = Facts.healthy(millis * MILLI, admission, 0);
-        Protocol copy = Protocol.decode(protocol.core().copy(), protocol.encodeRules(), SETTINGS);
+        Facts facts = Facts.healthy((originMillis + millis) * MILLI, admission, 0);
+        Protocol copy =
+                RuleCodec.decode(protocol.core().copy(), RuleCodec.encode(protocol), SETTINGS);
         copy.step(
-                Facts.healthy(lastMillis * MILLI, admission, 0),
+                Facts.healthy((originMillis + lastMillis) * MILLI, admission, 0),
                 new ProtocolInput.Started(List.of()));
         lastMillis = millis;
         List<ProtocolOutput> outputs = protocol.step(facts, input);
         assertThat(copy.step(facts, input)).isEqualTo(outputs);
-        assertThat(copy.encodeRules()).isEqualTo(protocol.encodeRules());
+        assertThat(RuleCodec.encode(copy)).isEqualTo(RuleCodec.encode(protocol));
         assertThat(copy.core()).isEqualTo(protocol.core());
         return outputs;
     }
@@ -100,11 +108,12 @@ class ProtocolTest {
     @Test
     void encodingHoldsNoClockReading() {
         loseLeader(5000, false);
-        Bytes early = protocol.encodeRules();
+        Bytes early = RuleCodec.encode(protocol);
         protocol = follower();
         lastMillis = 0;
-        loseLeader(9000, false);
-        assertThat(protocol.encodeRules()).isEqualTo(early);
+        originMillis = 4000;
+        loseLeader(5000, false);
+        assertThat(RuleCodec.encode(protocol)).isEqualTo(early);
     }
 
     @Test
