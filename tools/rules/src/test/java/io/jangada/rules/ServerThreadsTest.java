@@ -27,7 +27,6 @@ final class ServerThreadsTest {
                         "server.etcd.maintenance.MaintenanceService",
                         "server.etcd.session.SessionService",
                         "server.monitor.BlockingGauge",
-                        "frontend.streaming.PieceWriter",
                         // Threads of the process, which precede or outlive a member.
                         "server.process.ServerCommand",
                         "server.datadir.StoreDirectory",

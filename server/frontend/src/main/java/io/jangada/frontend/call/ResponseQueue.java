@@ -30,6 +30,8 @@ final class ResponseQueue {
     private long unsentBytes;
 
     private boolean closed;
+    private boolean expired;
+    private @Nullable StreamedMessage streaming;
 
     /** What follows the streamed message that is being written; null if there is none. */
     private @Nullable Queue<Runnable> afterStreamed;
@@ -66,17 +68,28 @@ final class ResponseQueue {
             ReferenceCountUtil.release(response);
         } else if (response instanceof StreamedMessage streamed) {
             afterStreamed = new ArrayDeque<>();
+            streaming = streamed;
+            if (expired) {
+                streamed.close();
+            }
             var _ = call.writePieces(streamed).thenAccept(status -> endStreamed(status, bytes));
         } else {
             HttpExchange.whenSent(call.write((ByteBuf) response), () -> onSent(bytes));
         }
     }
 
+    /** Breaks off the streamed messages, because the deadline has passed. Event loop only. */
+    void expire() {
+        expired = true;
+        StreamedMessage.drop(streaming);
+    }
+
     private void endStreamed(Status status, long bytes) {
         Queue<Runnable> following = Objects.requireNonNull(afterStreamed);
         afterStreamed = null;
+        streaming = null;
         if (!status.isOk()) {
-            writeStatus(status);
+            writeStatus(expired ? GrpcTimeout.EXCEEDED : status);
         }
         following.forEach(Runnable::run);
         if (status.isOk()) {

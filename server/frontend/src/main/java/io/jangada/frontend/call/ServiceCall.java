@@ -295,9 +295,13 @@ public abstract class ServiceCall extends CallContext
 
     private void scheduleDeadline() {
         long nanos = deadlineNanos - System.nanoTime();
-        deadlineTimer =
-                exchange.eventLoop()
-                        .schedule(() -> abort(GrpcTimeout.EXCEEDED), nanos, TimeUnit.NANOSECONDS);
+        deadlineTimer = exchange.eventLoop().schedule(this::expire, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** A streamed response is still being read when its service has closed the call. */
+    private void expire() {
+        abort(GrpcTimeout.EXCEEDED);
+        responses().expire();
     }
 
     /** {@linkplain #run Runs} {@code check} when the client has sent its first request, or none. */
@@ -452,10 +456,6 @@ public abstract class ServiceCall extends CallContext
         if (isClosed()) {
             StreamedMessage.drop(message);
             return;
-        }
-        if (hasDeadline && message instanceof StreamedMessage streamed) {
-            streamed.setDeadline(
-                    deadlineNanos, GrpcTimeout.EXCEEDED); // It is sent after the close.
         }
         observer().onResponse(message);
         if (method.hasSingleResponse()) {

@@ -149,10 +149,11 @@ final class JsonCall extends ServiceCall {
         PieceWriter.Sink sink =
                 (piece, first, last) -> {
                     writeHeaders(HttpResponseStatus.OK, null);
-                    return PieceWriter.toStage(writeText(piece, first, last));
+                    return writeText(piece, first, last);
                 };
-        return PieceWriter.writeJson(
-                        before, response, after, exchange.allocator(), eventLoop(), sink)
+        MessageEncoder encoder = MessageEncoder.json(before, response.layout, after);
+        return new PieceWriter(response, encoder, exchange.allocator(), eventLoop(), sink)
+                .start()
                 .whenComplete((status, _) -> {
                     if (!status.isOk() && (responding || !method().hasSingleResponse())) {
                         exchange.reset();

@@ -12,6 +12,7 @@ import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
 import io.jangada.frontend.call.ServiceMethod;
+import io.jangada.frontend.encoding.MessageEncoder;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.http.Dismissal;
 import io.jangada.frontend.http.Http2Exchange;
@@ -242,8 +243,14 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
     @Override
     protected CompletableFuture<Status> writePieces(StreamedMessage response) {
         writeHeaders();
-        PieceWriter.Sink sink = (piece, _, _) -> PieceWriter.toStage(write(piece));
-        return PieceWriter.writeGrpc(response, exchange.allocator(), eventLoop(), sink);
+        MessageEncoder encoder = MessageEncoder.grpc(response.layout);
+        return new PieceWriter(
+                        response,
+                        encoder,
+                        exchange.allocator(),
+                        eventLoop(),
+                        (piece, _, _) -> write(piece))
+                .start();
     }
 
     private void writeHeaders() {

@@ -1,23 +1,20 @@
 package io.jangada.frontend.streaming;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
-import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.grpc.Status;
 import io.jangada.frontend.encoding.MessageEncoder;
 import io.jangada.frontend.memory.CallMemory;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.util.concurrent.Future;
 
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
 
 /**
  * Writes a {@link StreamedMessage} under backpressure: it encodes pieces on the message's executor,
@@ -27,11 +24,8 @@ import java.util.concurrent.ScheduledExecutorService;
 public final class PieceWriter {
     /** The transport of the pieces. Called on the event loop. */
     public interface Sink {
-        /**
-         * Writes and releases {@code piece}. Returns a stage that completes when the socket has
-         * taken it, and fails if the client has gone.
-         */
-        CompletionStage<?> write(ByteBuf piece, boolean first, boolean last);
+        /** Writes and releases {@code piece}. The result succeeds when the socket has taken it. */
+        Future<?> write(ByteBuf piece, boolean first, boolean last);
     }
 
     /** How often a message that can reload its element checks whether others need the memory. */
@@ -55,8 +49,7 @@ public final class PieceWriter {
     private final MessageEncoder encoder;
 
     // Owned by the event loop.
-    private Status whenClosed = Status.CANCELLED;
-    private final List<Future<?>> timers = new ArrayList<>(2);
+    private @Nullable ScheduledFuture<?> checks;
     private boolean encoding;
     private int unsentPieces;
     private boolean wroteAny;
@@ -67,7 +60,10 @@ public final class PieceWriter {
     /** Whether a check has found the latest write pending. */
     private boolean clientLags;
 
-    private PieceWriter(
+    /**
+     * @param encoder encodes the layout of {@code message} for the transport
+     */
+    public PieceWriter(
             StreamedMessage message,
             MessageEncoder encoder,
             ByteBufAllocator allocator,
@@ -85,67 +81,17 @@ public final class PieceWriter {
     }
 
     /**
-     * Writes {@code message} with its gRPC prefix, and closes it. The result completes on {@code
-     * loop} when no write is pending. Any status but OK means that the message is incomplete.
+     * Writes the message, and closes it. Call it on the event loop, where the result completes when
+     * no write is pending. Any status but OK means that the message is incomplete.
      */
-    public static CompletableFuture<Status> writeGrpc(
-            StreamedMessage message,
-            ByteBufAllocator allocator,
-            ScheduledExecutorService loop,
-            Sink sink) {
-        return new PieceWriter(message, MessageEncoder.grpc(message.layout), allocator, loop, sink)
-                .start();
-    }
-
-    /** Like {@link #writeGrpc}, but writes JSON between two texts. */
-    public static CompletableFuture<Status> writeJson(
-            String before,
-            StreamedMessage message,
-            String after,
-            ByteBufAllocator allocator,
-            ScheduledExecutorService loop,
-            Sink sink) {
-        MessageEncoder encoder = MessageEncoder.json(before, message.layout, after);
-        return new PieceWriter(message, encoder, allocator, loop, sink).start();
-    }
-
-    /** Converts the result of a write to what a {@link Sink} returns. */
-    public static CompletionStage<?> toStage(io.netty.util.concurrent.Future<?> write) {
-        CompletableFuture<Boolean> stage = new CompletableFuture<>();
-        Future<?> _ =
-                write.addListener(_ -> {
-                    if (write.isSuccess()) {
-                        stage.complete(true);
-                    } else {
-                        stage.completeExceptionally(write.cause());
-                    }
-                });
-        return stage;
-    }
-
-    private CompletableFuture<Status> start() {
-        loop.execute(() -> {
-            startTimers();
-            advance();
-        });
-        return result;
-    }
-
-    private void startTimers() {
-        StreamedMessage.Deadline deadline = message.deadline;
-        if (deadline != null) {
-            Runnable expire =
-                    () -> {
-                        whenClosed = deadline.status();
-                        message.close();
-                    };
-            timers.add(loop.schedule(expire, deadline.atNanos() - System.nanoTime(), NANOSECONDS));
-        }
+    public CompletableFuture<Status> start() {
         if (memory != null && memory.canDropElement()) {
-            timers.add(
+            checks =
                     loop.scheduleWithFixedDelay(
-                            this::check, CHECK_MILLIS, CHECK_MILLIS, MILLISECONDS));
+                            this::check, CHECK_MILLIS, CHECK_MILLIS, MILLISECONDS);
         }
+        loop.execute(this::advance);
+        return result;
     }
 
     private void check() {
@@ -167,7 +113,7 @@ public final class PieceWriter {
             return;
         }
         if (outcome == null && message.isClosed()) {
-            outcome = whenClosed;
+            outcome = Status.CANCELLED;
         }
         if (outcome == null) {
             startEncoding();
@@ -260,9 +206,9 @@ public final class PieceWriter {
         boolean first = !wroteAny;
         wroteAny = true;
         unsentPieces++;
-        CompletionStage<?> _ =
+        var _ =
                 sink.write(piece, first, last)
-                        .whenCompleteAsync((_, failure) -> onSent(failure == null), loop);
+                        .addListener(sent -> loop.execute(() -> onSent(sent.isSuccess())));
     }
 
     private void onSent(boolean succeeded) {
@@ -275,7 +221,9 @@ public final class PieceWriter {
     }
 
     private void finish(Status status) {
-        timers.forEach(timer -> timer.cancel(false));
+        if (checks != null) {
+            checks.cancel(false);
+        }
         if (memory != null) {
             memory.finish();
         }

@@ -26,10 +26,10 @@ public final class StreamedMessage implements AutoCloseable {
     /** The largest message that protobuf can parse. */
     public static final long BYTES_MAX = Integer.MAX_VALUE;
 
-    final MessageLayout layout;
+    public final MessageLayout layout;
     final Executor executor;
     final Function<Throwable, Status> statusOfFault;
-    volatile @Nullable Deadline deadline;
+
     volatile @Nullable CallMemory payer;
 
     /** Held on the executor while elements are loaded, and while their source is released. */
@@ -37,8 +37,6 @@ public final class StreamedMessage implements AutoCloseable {
 
     private final Runnable release;
     private final AtomicBoolean closed = new AtomicBoolean();
-
-    record Deadline(long atNanos, Status status) {}
 
     /**
      * @param executor encodes the pieces; it may block, and must not reject a task
@@ -78,13 +76,6 @@ public final class StreamedMessage implements AutoCloseable {
     /** Returns the size in protobuf's encoding. */
     public int bytes() {
         return (int) layout.bytes();
-    }
-
-    /**
-     * Ends the call with {@code status} unless the message is sent by {@code System.nanoTime()}.
-     */
-    public void setDeadline(long atNanos, Status status) {
-        deadline = new Deadline(atNanos, status);
     }
 
     /** Releases the source of the elements, after the piece that is being encoded. Idempotent. */

@@ -10,6 +10,7 @@ import io.jangada.api.mvccpb.KeyValue;
 import io.jangada.frontend.encoding.Field;
 import io.jangada.frontend.encoding.FieldWriter;
 import io.jangada.frontend.encoding.JsonFieldWriter;
+import io.jangada.frontend.encoding.MessageEncoder;
 import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.memory.CallMemory;
@@ -18,6 +19,7 @@ import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
@@ -64,7 +66,7 @@ final class ElementReloadingTest {
                     Runnable::run,
                     Status::fromThrowable,
                     () -> {});
-    private CompletableFuture<Boolean> pendingWrite = new CompletableFuture<>();
+    private ChannelPromise pendingWrite = channel.newPromise();
     private int loads;
 
     @Test
@@ -156,7 +158,7 @@ final class ElementReloadingTest {
 
     private void takeAtOnce(int pieces) {
         for (int i = 0; i < pieces; i++) {
-            pendingWrite.complete(true);
+            pendingWrite.trySuccess();
             channel.runPendingTasks();
         }
     }
@@ -173,12 +175,15 @@ final class ElementReloadingTest {
                 (piece, _, _) -> {
                     received.writeBytes(ByteBufUtil.getBytes(piece));
                     piece.release();
-                    pendingWrite = new CompletableFuture<>();
+                    pendingWrite = channel.newPromise();
                     return pendingWrite;
                 };
-        return json
-                ? PieceWriter.writeJson("", message, "", channel.alloc(), channel.eventLoop(), sink)
-                : PieceWriter.writeGrpc(message, channel.alloc(), channel.eventLoop(), sink);
+        MessageEncoder encoder =
+                json
+                        ? MessageEncoder.json("", message.layout, "")
+                        : MessageEncoder.grpc(message.layout);
+        return new PieceWriter(message, encoder, channel.alloc(), channel.eventLoop(), sink)
+                .start();
     }
 
     private void passTime() {
@@ -189,7 +194,7 @@ final class ElementReloadingTest {
 
     private void readToEnd(CompletableFuture<Status> result) {
         for (int i = 0; i < 100 && !result.isDone(); i++) {
-            pendingWrite.complete(true);
+            pendingWrite.trySuccess();
             passTime();
         }
         assertThat(result).isCompletedWithValue(Status.OK);

@@ -7,6 +7,7 @@ import com.google.protobuf.BytesValue;
 import io.grpc.Status;
 import io.jangada.frontend.encoding.Field;
 import io.jangada.frontend.encoding.FieldWriter;
+import io.jangada.frontend.encoding.MessageEncoder;
 import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.frontend.memory.CallMemory;
@@ -16,6 +17,7 @@ import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 
 import org.junit.jupiter.api.Test;
@@ -43,7 +45,7 @@ final class PieceWriterTest {
         }
     }
 
-    private record Write(ByteBuf piece, CompletableFuture<Boolean> taken) {}
+    private record Write(ByteBuf piece, ChannelPromise taken) {}
 
     private static final Zeros ELEMENT = new Zeros(10_000);
 
@@ -97,7 +99,7 @@ final class PieceWriterTest {
         }
         for (Write write : unsent) {
             write.piece.release();
-            write.taken.completeExceptionally(new ClosedChannelException());
+            write.taken.setFailure(new ClosedChannelException());
         }
         unsent.clear();
 
@@ -166,11 +168,17 @@ final class PieceWriterTest {
         message.adaptTo(call);
         PieceWriter.Sink socket =
                 (piece, _, _) -> {
-                    Write write = new Write(piece, new CompletableFuture<>());
+                    Write write = new Write(piece, channel.newPromise());
                     unsent.add(write);
                     return write.taken;
                 };
-        return PieceWriter.writeGrpc(message, allocator, channel.eventLoop(), socket);
+        return new PieceWriter(
+                        message,
+                        MessageEncoder.grpc(layout),
+                        allocator,
+                        channel.eventLoop(),
+                        socket)
+                .start();
     }
 
     private void runAll() {
@@ -186,7 +194,7 @@ final class PieceWriterTest {
     private void take(Write write) {
         sentBytes += write.piece.readableBytes();
         write.piece.release();
-        write.taken.complete(true);
+        write.taken.setSuccess();
     }
 
     private void sendOne() {

@@ -31,6 +31,7 @@ import io.jangada.server.etcd.rpc.ProtobufResponses;
 import io.jangada.server.etcd.state.ResultMemory;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.util.concurrent.ImmediateEventExecutor;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,7 +41,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -187,14 +187,10 @@ final class ResultLayoutTest {
                 (piece, _, _) -> {
                     out.writeBytes(ByteBufUtil.getBytes(piece));
                     piece.release();
-                    return CompletableFuture.completedFuture(true);
+                    return ImmediateEventExecutor.INSTANCE.newSucceededFuture(true);
                 };
         byte[] encoded = whole.toByteArray();
-        assertThat(
-                        PieceWriter.writeGrpc(
-                                        message(layout), ByteBufAllocator.DEFAULT, thread, sink)
-                                .get())
-                .isEqualTo(Status.OK);
+        assertThat(write(layout, MessageEncoder.grpc(layout), sink)).isEqualTo(Status.OK);
         assertThat(out.toByteArray())
                 .isEqualTo(
                         ByteBuffer.allocate(5 + encoded.length)
@@ -204,21 +200,15 @@ final class ResultLayoutTest {
                                 .array());
 
         out.reset();
-        assertThat(
-                        PieceWriter.writeJson(
-                                        "<",
-                                        message(layout),
-                                        ">",
-                                        ByteBufAllocator.DEFAULT,
-                                        thread,
-                                        sink)
-                                .get())
-                .isEqualTo(Status.OK);
+        assertThat(write(layout, MessageEncoder.json("<", layout, ">"), sink)).isEqualTo(Status.OK);
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .isEqualTo('<' + JsonFieldWriter.PRINTER.print(whole) + '>');
     }
 
-    private StreamedMessage message(MessageLayout layout) {
-        return new StreamedMessage(layout, thread, Status::fromThrowable, () -> {});
+    private Status write(MessageLayout layout, MessageEncoder encoder, PieceWriter.Sink sink) {
+        var message = new StreamedMessage(layout, thread, Status::fromThrowable, () -> {});
+        return new PieceWriter(message, encoder, ByteBufAllocator.DEFAULT, thread, sink)
+                .start()
+                .join();
     }
 }

@@ -35,6 +35,8 @@ import io.jangada.server.etcd.rpc.ProtobufResponses;
 import io.jangada.server.support.FakeCallContext;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.concurrent.Promise;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -396,16 +398,18 @@ final class WatchSenderTest {
             PieceWriter.Sink sink =
                     (piece, _, last) -> {
                         take(piece, last);
-                        return writesLeft > 0
-                                ? CompletableFuture.completedFuture(true)
-                                : new CompletableFuture<>();
+                        Promise<Boolean> taken = ImmediateEventExecutor.INSTANCE.newPromise();
+                        return writesLeft > 0 ? taken.setSuccess(true) : taken;
                     };
+            StreamedMessage message = (StreamedMessage) output;
             var _ =
-                    PieceWriter.writeGrpc(
-                                    (StreamedMessage) output,
+                    new PieceWriter(
+                                    message,
+                                    MessageEncoder.grpc(message.layout),
                                     UnpooledByteBufAllocator.DEFAULT,
                                     loop,
                                     sink)
+                            .start()
                             .thenRun(() -> {
                                 streaming = false;
                                 sender.drain();
