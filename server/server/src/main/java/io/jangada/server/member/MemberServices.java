@@ -9,7 +9,6 @@ import io.jangada.frontend.ClientFrontend;
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.frontend.call.ServiceMethod;
 import io.jangada.frontend.memory.MemoryAccount;
-import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.StateMemory;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Authorizer;
@@ -198,7 +197,6 @@ final class MemberServices implements AutoCloseable {
             StandbyLeaderCalls standbyLeader) {
         MemoryAccount memory = state.memory;
         ServerStateMachine machine = state.machine;
-        machine.writeBudgets().setFreeBytes(() -> memory.freeBytes(MemoryKind.RESPONSES));
         Supplier<AuthStore> auth = state.store.database()::auth;
         RequestExecutor executor =
                 new RequestExecutor(

@@ -28,7 +28,6 @@ import io.jangada.server.etcd.state.ClusterQuota;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.server.etcd.state.ResultBudgets;
 import io.jangada.server.etcd.state.ServerCounters;
 import io.jangada.server.etcd.state.ServerStateMachine;
 import io.jangada.server.etcd.state.StandbyGate;
@@ -181,7 +180,7 @@ final class MemberState {
         machine =
                 new ServerStateMachine(
                         database,
-                        new WriteBudgets(ResultBudgets.oneResponseBytesMax(memory.totalBytes())),
+                        WriteBudgets.of(memory),
                         attributes,
                         tokens,
                         counters,
@@ -190,7 +189,7 @@ final class MemberState {
                         watches::onBatchApplied,
                         listeners);
 
-        machine.readWatchPinFrom(watches::pinnedRevision);
+        machine.attachWatches(watches::pinnedRevision, watches.watchingCalls());
     }
 
     private @Nullable ChangeSpool openSpool(ServerConfig config, DurableDatabase database) {

@@ -8,8 +8,8 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
-import io.jangada.kv.Refusal;
 import io.jangada.kv.auth.Caller;
+import io.jangada.kv.store.Store;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
@@ -113,7 +113,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         this.memory = call.memory().client().newReservation(MemoryKind.STREAMS);
         this.reserve = call.memory().client().newReservation(MemoryKind.RESERVE);
         this.stop = () -> call.execute(() -> fail(EtcdError.STOPPED.exception()));
-        this.out.setOnCancelHandler(() -> call.execute(this::end));
+
         this.out.disableAutoRequest();
         this.out.setOnReadyHandler(this::resumeReading);
         call.whenEnded(() -> {
@@ -167,26 +167,21 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
 
     /** Called on any thread. */
     private void checkAndRenew(Caller user, Renewal renewal) {
-        Status status =
-                call.hasEnded() ? Status.CANCELLED : checkPermission(user, renewal.query.id());
-        if (status.isOk()) {
-            renewal.submit();
-            return;
-        }
-        call.execute(() -> {
-            unanswered--;
-            fail(status.asRuntimeException());
-            resumeReading();
-        });
-    }
-
-    private Status checkPermission(Caller user, long id) {
         try {
-            Refusal refusal =
-                    executor.guard().checkLeaseWrite(user, id, executor.replica().store());
-            return refusal == null ? Status.OK : EtcdError.of(refusal).status();
+            if (call.hasEnded()) {
+                throw Status.CANCELLED.asRuntimeException();
+            }
+            Store store = executor.replica().store();
+            EtcdError.throwIfRefused(
+                    executor.guard().checkLeaseWrite(user, renewal.query.id(), store));
+            renewal.submit();
         } catch (RuntimeException | OutOfMemoryError fault) {
-            return StoreReaders.statusOf(fault);
+            Status status = StoreReaders.statusOf(fault);
+            call.execute(() -> {
+                unanswered--;
+                fail(status.asRuntimeException());
+                resumeReading();
+            });
         }
     }
 

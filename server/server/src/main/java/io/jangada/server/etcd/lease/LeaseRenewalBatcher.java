@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -189,11 +190,7 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
             Consumer<long @Nullable []> callback =
                     results -> timer.schedule(0, () -> onResults(batch, now, results));
             try {
-                List<LeaseQuery> queries = new ArrayList<>(batch.length);
-                for (PendingQuery each : batch) {
-                    queries.add(each.query);
-                }
-                sendToLeader(queries, callback);
+                sendToLeader(Arrays.stream(batch).map(each -> each.query).toList(), callback);
             } catch (RuntimeException | Error fault) {
                 // The batch must complete, or its queries would never be retried.
                 LOG.log(

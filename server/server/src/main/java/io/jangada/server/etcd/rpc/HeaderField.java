@@ -20,14 +20,6 @@ public record HeaderField(long clusterId, long memberId, long revision, long raf
         return new Field(ResponseHeader.getDescriptor(), number);
     }
 
-    public static HeaderField of(ResponseHeader header) {
-        return new HeaderField(
-                header.getClusterId(),
-                header.getMemberId(),
-                header.getRevision(),
-                header.getRaftTerm());
-    }
-
     private int contentBytes() {
         return CLUSTER_ID.sizeOfNumber(clusterId)
                 + MEMBER_ID.sizeOfNumber(memberId)

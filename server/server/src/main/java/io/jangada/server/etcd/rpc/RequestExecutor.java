@@ -191,7 +191,8 @@ public final class RequestExecutor {
 
     private static Result.Answer load(Result.Answer stored) {
         try {
-            return ResultMemory.load(stored);
+            return ResultMemory.mapPairs(
+                    stored, pair -> pair); // No step asks for a previous value.
         } finally {
             StoredPairs.release(stored);
         }

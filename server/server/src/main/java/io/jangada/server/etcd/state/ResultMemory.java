@@ -1,10 +1,8 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.kv.KeyValue;
-import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.Value;
 import io.jangada.kv.internal.disk.StoredPairs;
 
 import org.jspecify.annotations.Nullable;
@@ -70,16 +68,6 @@ public final class ResultMemory {
         return result instanceof Result.TxnResult txn
                 ? txn.results().stream().anyMatch(ResultMemory::hasStoredPairs)
                 : pairs(result) instanceof StoredPairs || storedPrevious(result) != null;
-    }
-
-    /** Returns a copy with all pairs on the heap. It may wait for the disk. */
-    public static Result.Answer load(Result.Answer result) {
-        return mapPairs(
-                result,
-                pair ->
-                        StoredPairs.isStored(pair)
-                                ? KeyVersion.withValue(pair, Value.copyOf(pair.value().buffer()))
-                                : pair);
     }
 
     /** Returns a copy of the result in which each pair is replaced. */

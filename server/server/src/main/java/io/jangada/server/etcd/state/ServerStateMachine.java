@@ -13,6 +13,7 @@ import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.kv.store.Store;
 import io.jangada.node.DurableStateMachine;
+import io.jangada.node.DurableStateMachine.Position;
 import io.jangada.node.Image;
 import io.jangada.node.Loader;
 import io.jangada.node.Patcher;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 /**
@@ -56,6 +58,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private final List<ApplyListener> listeners;
     private final List<ApplyListener> recorders;
     private volatile LongSupplier revisionPinnedByWatches = () -> Long.MAX_VALUE;
+    private volatile AtomicInteger watchingCalls = new AtomicInteger();
     private volatile LongSupplier lingerNanos = () -> 0;
 
     /**
@@ -115,8 +118,8 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     /**
      * @param database a database that is already open
      * @param onCheckerWork runs after {@code checker} has been given a command or a restore
-     * @param onBatchApplied runs after each batch of commands is visible in the store, and after
-     *     the store was replaced
+     * @param onBatchApplied runs after a batch of commands is visible in the store, unless it has
+     *     only puts and no call waits for changes; and after the store was replaced
      */
     public ServerStateMachine(
             DurableDatabase database,
@@ -150,7 +153,7 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     public static ServerStateMachine offline(DurableDatabase database) {
         return new ServerStateMachine(
                 database,
-                new WriteBudgets(OFFLINE_RESPONSE_BYTES_MAX),
+                new WriteBudgets(() -> OFFLINE_RESPONSE_BYTES_MAX),
                 new MemberAttributes(Map.of()),
                 new AuthTokens(database::auth, null, Duration.ofMinutes(1)),
                 new ServerCounters(),
@@ -295,10 +298,6 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         return standby;
     }
 
-    public WriteBudgets writeBudgets() {
-        return budgets;
-    }
-
     @Override
     public void applyWithoutResult(long index, Bytes command) {
         Result _ = apply(index, command, noResult);
@@ -407,7 +406,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         if (!hasOnlyPuts || (table != null && table.sessions() > 0)) {
             chargeState.run();
         }
-        onBatchApplied.run();
+        if (!hasOnlyPuts || watchingCalls.get() > 0) {
+            onBatchApplied.run();
+        }
         List<ApplyListener> told = hasOnlyPuts ? recorders : listeners;
         for (int i = 0; i < told.size(); i++) {
             told.get(i).batchApplied(index);
@@ -458,8 +459,11 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     /**
      * The watch thread always holds a pin, which a physical compaction has to wait for. That thread
      * must ask for {@link #maintain} when it moves the pin off compacted history.
+     *
+     * @param openCalls counts the calls that wait for changes
      */
-    public void readWatchPinFrom(LongSupplier pinnedRevision) {
+    public void attachWatches(LongSupplier pinnedRevision, AtomicInteger openCalls) {
+        watchingCalls = openCalls;
         revisionPinnedByWatches = pinnedRevision;
     }
 

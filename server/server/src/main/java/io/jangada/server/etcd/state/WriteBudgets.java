@@ -1,6 +1,8 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.DatabaseResultCodec;
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.kv.Result;
 import io.jangada.kv.store.ResultBudget;
 
@@ -24,24 +26,21 @@ public final class WriteBudgets {
     /** A batch ends when its results take this much of the heap. */
     public static final long BATCH_BYTES = 2 << 20;
 
-    private final long responseBytesMax;
-    private volatile LongSupplier freeBytes;
+    private final LongSupplier freeBytes;
     private long batchBytes;
 
     /**
-     * @param responseBytesMax the heap that one response may take
+     * @param freeBytes supplies the heap that the results of a batch may take now
      */
-    public WriteBudgets(long responseBytesMax) {
-        this.responseBytesMax = responseBytesMax;
-        this.freeBytes = () -> responseBytesMax;
+    public WriteBudgets(LongSupplier freeBytes) {
+        this.freeBytes = freeBytes;
     }
 
-    /** Sets the source of the free memory, once the member serves clients. Any thread. */
-    public void setFreeBytes(LongSupplier source) {
-
-        // A result may overdraw the account by this much, so a short lack does not cost a response.
-        long overdraft = responseBytesMax / 16;
-        freeBytes = () -> Math.min(responseBytesMax, source.getAsLong() + overdraft);
+    public static WriteBudgets of(MemoryAccount memory) {
+        long bytesMax = ResultBudgets.oneResponseBytesMax(memory.totalBytes());
+        // A result may overdraw the account, so that a short lack does not cost a response.
+        return new WriteBudgets(
+                () -> Math.min(bytesMax, memory.freeBytes(MemoryKind.RESPONSES) + bytesMax / 16));
     }
 
     public ResultBudget next() {

@@ -146,22 +146,14 @@ public final class WatchDispatcher implements AutoCloseable {
             lastAuthRevision = now;
             calls.forEach(each -> each.call.execute(each::enforcePermissions));
         }
-        // The poll comes first, because it also drops this class's reference to an old store.
-        if (pollCompactedOrReplaced() || watches.isWatched()) {
+        // After a compaction or a restore, the watch thread may hold the last reference to old
+        // data.
+        Store current = stores.get();
+        if (current != store || current.compactRevision() != compacted || watches.isWatched()) {
+            store = current;
+            compacted = current.compactRevision();
             wake();
         }
-    }
-
-    /**
-     * Returns whether the store was compacted or replaced since the previous check. The watch
-     * thread may then hold the last reference to old data.
-     */
-    private boolean pollCompactedOrReplaced() {
-        Store current = stores.get();
-        boolean changed = current != store || current.compactRevision() != compacted;
-        store = current;
-        compacted = current.compactRevision();
-        return changed;
     }
 
     /** Wakes the watch thread. Call it after each request to {@link #watches}. */

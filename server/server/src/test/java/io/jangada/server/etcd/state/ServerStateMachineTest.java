@@ -31,12 +31,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 
 final class ServerStateMachineTest {
     private static final CheckPolicy CHECK_AT_START =
             new CheckPolicy(Duration.ZERO, Duration.ZERO, true, Duration.ofSeconds(1), 1);
 
     @TempDir private Path folder;
+    private int reportedBatches;
 
     private DurableDatabase openDatabase() {
         DurableDatabase database =
@@ -45,19 +47,19 @@ final class ServerStateMachineTest {
         return database;
     }
 
-    private static ServerStateMachine machine(
+    private ServerStateMachine machine(
             DurableDatabase database,
             long alarmIndex,
             ServerStateMachine.ApplyListener... listeners) {
         return new ServerStateMachine(
                 database,
-                new WriteBudgets(64 << 20),
+                new WriteBudgets(() -> 64 << 20),
                 new MemberAttributes(Map.of()),
                 new AuthTokens(database::auth, null, Duration.ofMinutes(1)),
                 new ServerCounters(),
                 new ConsistencyChecker(new ServerId(1), CHECK_AT_START, alarmIndex, 0),
                 () -> {},
-                () -> {},
+                () -> reportedBatches++,
                 List.of(listeners));
     }
 
@@ -127,11 +129,31 @@ final class ServerStateMachineTest {
     }
 
     @Test
+    void reportsABatchOfOnlyPutsJustWhileACallWaitsForChanges() {
+        try (DurableDatabase database = openDatabase()) {
+            ServerStateMachine machine = machine(database, 0);
+            AtomicInteger calls = new AtomicInteger();
+            machine.attachWatches(() -> 1, calls);
+            Put put = Put.of(Key.of("k"), Value.EMPTY);
+            List<Integer> reported = new ArrayList<>();
+            long index = 0;
+            for (Command command : List.of(put, put, new Compact(2), put, put)) {
+                calls.set(index == 4 ? 1 : 0);
+                machine.applyWithoutResult(++index, Commands.encode(command, Long.MAX_VALUE));
+                machine.applied(index);
+                reported.add(reportedBatches);
+            }
+            // The machine knows nothing of what precedes its first batch.
+            assertThat(reported).containsExactly(1, 1, 2, 2, 3);
+        }
+    }
+
+    @Test
     void physicalCompactionWaitsForThePinOfTheWatchThread() {
         try (DurableDatabase database = openDatabase()) {
             ServerStateMachine machine = machine(database, 0);
             Watches watches = new Watches(database::store);
-            machine.readWatchPinFrom(watches::pinnedRevision);
+            machine.attachWatches(watches::pinnedRevision, new AtomicInteger());
             Put put = Put.of(Key.of("k"), Value.EMPTY);
             long index = 0;
             for (Command command : List.of(put, put, new Compact(3))) {

@@ -6,6 +6,7 @@ import io.jangada.database.DatabaseResultCodec;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
+import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Operation;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
@@ -48,7 +49,7 @@ final class WriteBudgetsTest {
         Store store = filled(1_200, 0);
         long free = 1_300 * ResultBudgets.SORT_BYTES_PER_KEY;
 
-        WriteBudgets budgets = new WriteBudgets(free);
+        WriteBudgets budgets = new WriteBudgets(() -> free);
         assertThat(fits(store, SORTED.limit(1_199), budgets.next())).isTrue();
         budgets.retain(store.range(ALL));
         assertThat(fits(store, SORTED.limit(1_199), budgets.next())).isFalse();
@@ -59,7 +60,7 @@ final class WriteBudgetsTest {
     @Test
     void memberWithoutFreeMemoryLoadsEveryResultThatASessionCaches() {
         Store store = filled(DatabaseResultCodec.PAIRS_MAX, 110);
-        ResultBudget budget = new WriteBudgets(0).next();
+        ResultBudget budget = new WriteBudgets(() -> 0).next();
         Result result = store.range(ALL, budget);
 
         assertThat(budget.isExceeded()).isFalse();
@@ -70,7 +71,7 @@ final class WriteBudgetsTest {
     @Test
     void rangesAndDeletedPairsNeedNoFreeMemory() {
         Store store = filled(1_500, 0);
-        ResultBudget budget = new WriteBudgets(0).next();
+        ResultBudget budget = new WriteBudgets(() -> 0).next();
         Txn txn =
                 new Txn(
                         List.of(),
@@ -85,7 +86,7 @@ final class WriteBudgetsTest {
 
     @Test
     void sessionJudgesAStoredResultWithoutReadingIt() {
-        Result result = filled(4, 100_000).range(ALL, new WriteBudgets(0).next());
+        Result result = filled(4, 100_000).range(ALL, new WriteBudgets(() -> 0).next());
         StoredPairs.release(result); // A read would now throw.
 
         assertThat(ResultMemory.hasStoredPairs(result)).isTrue();
@@ -94,13 +95,16 @@ final class WriteBudgetsTest {
 
     @Test
     void previousValuesOfPutsNeedNoFreeMemory() {
-        ResultBudget budget = new WriteBudgets(0).next();
+        ResultBudget budget = new WriteBudgets(() -> 0).next();
         Result result = filled(6, 1 << 20).apply(overwrite(0, 6), Long.MAX_VALUE, budget);
 
         assertThat(budget.isExceeded()).isFalse();
         assertThat(ResultMemory.heapBytes(result)).isLessThan(4_000);
         assertThat(ResultMemory.hasStoredPairs(result)).isTrue();
-        Result loaded = ResultMemory.load((Result.Answer) result);
+        Result loaded =
+                ResultMemory.mapPairs(
+                        (Result.Answer) result,
+                        pair -> KeyVersion.withValue(pair, Value.copyOf(pair.value().buffer())));
         StoredPairs.release(result); // A read would now throw.
         assertThat(DatabaseResultCodec.INSTANCE.isCacheable(result)).isFalse();
         Result expected = filled(6, 1 << 20).apply(overwrite(0, 6), Long.MAX_VALUE);
@@ -110,7 +114,7 @@ final class WriteBudgetsTest {
     @Test
     void loadedResultsFillTheBatch() {
         Result result = filled(2, 1 << 20).range(ALL);
-        WriteBudgets budgets = new WriteBudgets(4 << 20);
+        WriteBudgets budgets = new WriteBudgets(() -> 4 << 20);
 
         budgets.retain(result);
         assertThat(budgets.isBatchFull()).isTrue();
