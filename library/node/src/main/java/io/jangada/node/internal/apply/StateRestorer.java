@@ -8,11 +8,15 @@ import io.jangada.node.internal.apply.ApplyStatus.Activity;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.SnapshotChunkQueue;
 import io.jangada.node.internal.queue.SnapshotImport;
+import io.jangada.node.internal.queue.SnapshotImport.Stage;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
+import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -35,7 +39,7 @@ final class StateRestorer {
     private @Nullable Loader restorer;
 
     /** Null unless an import is possible or in progress. */
-    private @Nullable ImportLoader importLoader;
+    private @Nullable Import possibleImport;
 
     /** The index of the snapshot that the state machine has imported, or 0. */
     private long importedIndex;
@@ -69,15 +73,7 @@ final class StateRestorer {
     }
 
     void allowImport(SnapshotImport shared, DurableStateMachine<?> target) {
-        importLoader =
-                new ImportLoader(
-                        shared,
-                        target,
-                        own,
-                        snapshot -> {
-                            commitRestored(snapshot);
-                            importedIndex = snapshot.lastIncludedIndex();
-                        });
+        possibleImport = new Import(shared, target);
     }
 
     /** Driver thread. */
@@ -101,7 +97,7 @@ final class StateRestorer {
     }
 
     boolean isImporting() {
-        return importLoader != null && importLoader.shared().stage() != SnapshotImport.Stage.UNUSED;
+        return possibleImport != null && possibleImport.shared.stage() != Stage.UNUSED;
     }
 
     /** Whether the state machine holds an imported state that is not published yet. */
@@ -114,24 +110,20 @@ final class StateRestorer {
      * that the applied index never passes the core's commit index.
      */
     boolean continueImport() {
-        ImportLoader loader = Objects.requireNonNull(importLoader);
-        switch (loader.shared().stage()) {
-            case ABANDONED -> {
-                status.setActivity(Activity.MAINTAINING, status.lastApplied());
-                adapter.calls().run("abortImport", loader::discard);
+        Import running = Objects.requireNonNull(possibleImport);
+        Stage stage = running.shared.stage();
+        if (stage == Stage.ABANDONED) {
+            status.setActivity(Activity.MAINTAINING, status.lastApplied());
+            if (running.body != null) {
+                adapter.calls().run("abortImport", running.machine::abortImport);
             }
-            case COMMITTED -> {
-                if (!queue.discardIfSuperseded()) {
-                    return false;
-                }
-            }
-            default -> {
-                status.setActivity(Activity.LOADING, loader.index());
-                return load(
-                        () -> loader.advance(status.lastApplied() == 0 && queue.peek() == null));
-            }
+        } else if (stage != Stage.COMMITTED) {
+            status.setActivity(Activity.LOADING, running.shared.chunks().index());
+            return load(running::advance);
+        } else if (!queue.discardIfSuperseded()) {
+            return false;
         }
-        importLoader = null;
+        possibleImport = null;
         return true;
     }
 
@@ -189,5 +181,91 @@ final class StateRestorer {
         entries.onPublished();
         inbox.report(
                 new DriverInbox.EntriesApplied(status.lastApplied(), queue.takeRemovedBytes()));
+    }
+
+    /**
+     * The apply thread's side of a {@link SnapshotImport}, and the loader of the machine's part.
+     */
+    private final class Import implements Loader {
+        final SnapshotImport shared;
+        final DurableStateMachine<?> machine;
+
+        /** The bytes before the machine's part, which are the content of a checkpoint. */
+        private final List<Bytes> header = new ArrayList<>();
+
+        private @Nullable Loader envelope;
+        private @Nullable Loader body;
+        private long bodyBytes;
+
+        Import(SnapshotImport shared, DurableStateMachine<?> machine) {
+            this.shared = shared;
+            this.machine = machine;
+        }
+
+        /** Does one step, and returns whether there was one. */
+        boolean advance() {
+            Stage stage = shared.stage();
+            if (stage == Stage.CHECKPOINTED) {
+                envelope().end();
+                commitRestored(shared.chunks().snapshot());
+                importedIndex = shared.chunks().index();
+                Check.that(
+                        machine.durableIndex() >= importedIndex,
+                        "the state machine's commit did not make the imported snapshot durable");
+                shared.onCommitted();
+                return true;
+            }
+            if (stage == Stage.STREAMING && (status.lastApplied() > 0 || queue.peek() != null)) {
+                shared.abandon(); // The machine is no longer empty, or is about to be filled.
+                return true;
+            }
+            return stage == Stage.STREAMING && loadNextChunk();
+        }
+
+        private boolean loadNextChunk() {
+            SnapshotChunkQueue chunks = shared.chunks();
+            Bytes chunk = chunks.poll();
+            if (chunk != null) {
+                boolean inHeader = bodyBytes == 0;
+                envelope().take(chunk);
+                if (inHeader) {
+                    header.add(chunk.slice(0, chunk.size() - (int) bodyBytes));
+                }
+            } else if (!chunks.isDrained()) {
+                return false;
+            } else if (body == null) {
+                shared.abandon();
+            } else {
+                shared.onStaged(header);
+            }
+            return true;
+        }
+
+        private Loader envelope() {
+            if (envelope == null) {
+                envelope = SnapshotEnvelope.unwrap(own, this::openBody);
+            }
+            return envelope;
+        }
+
+        private Loader openBody(int clusterVersion) {
+            if (!machine.canImport(clusterVersion)) {
+                shared.abandon();
+                return SnapshotEnvelope.DISCARDING;
+            }
+            body = machine.restorer(clusterVersion);
+            return this;
+        }
+
+        @Override
+        public void take(Bytes piece) {
+            bodyBytes += piece.size();
+            Objects.requireNonNull(body).take(piece);
+        }
+
+        @Override
+        public void end() {
+            Objects.requireNonNull(body).end();
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Calls the application's codec, and turns its exceptions and oversized output into responses that
@@ -18,10 +19,11 @@ final class GuardedCodec<R> {
     private static final System.Logger LOG = System.getLogger(GuardedCodec.class.getName());
 
     private final ResultCodec<R> codec;
-    private volatile long failures;
+    private final AtomicLong failures;
 
-    GuardedCodec(ResultCodec<R> codec) {
+    GuardedCodec(ResultCodec<R> codec, AtomicLong failures) {
         this.codec = codec;
+        this.failures = failures;
     }
 
     /** Returns the response to cache, or null. */
@@ -74,7 +76,7 @@ final class GuardedCodec<R> {
     }
 
     private void onFailure(String method, long index, RuntimeException thrown) {
-        if (failures == 0) {
+        if (failures.getAndIncrement() == 0) {
             LOG.log(
                     Level.WARNING,
                     "ResultCodec."
@@ -85,10 +87,5 @@ final class GuardedCodec<R> {
                             + " Further failures are only counted",
                     thrown);
         }
-        failures = failures() + 1;
-    }
-
-    long failures() {
-        return failures;
     }
 }

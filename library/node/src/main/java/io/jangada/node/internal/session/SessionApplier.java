@@ -16,7 +16,6 @@ import io.jangada.raft.Bytes;
 import org.jspecify.annotations.Nullable;
 
 import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Applies {@link SessionCommand}s: passes the first attempt of a request to the state machine, and
@@ -29,8 +28,6 @@ public final class SessionApplier<R> {
     private final @Nullable GuardedCodec<R> codec;
     private final @Nullable SavedResults saved;
     private volatile SessionObserver observer = (index, request) -> {};
-    private final AtomicLong retriesAnswered = new AtomicLong();
-    private final AtomicLong responsesUnavailable = new AtomicLong();
 
     /**
      * @param saved null unless the machine is durable
@@ -41,7 +38,8 @@ public final class SessionApplier<R> {
         this.machine = machine;
         this.table = table;
         ResultCodec<R> resultCodec = machine.resultCodec();
-        this.codec = resultCodec == null ? null : new GuardedCodec<>(resultCodec);
+        this.codec =
+                resultCodec == null ? null : new GuardedCodec<>(resultCodec, table.codecFailures);
     }
 
     public boolean hasCodec() {
@@ -128,11 +126,8 @@ public final class SessionApplier<R> {
 
     private ProposalReply<R> answerRetry(AppliedRequest first, GuardedCodec<R> results) {
         SessionOutcome<R> outcome = results.decode(first);
-        if (outcome instanceof SessionOutcome.Applied) {
-            retriesAnswered.incrementAndGet();
-        } else {
-            responsesUnavailable.incrementAndGet();
-        }
+        boolean hasResponse = outcome instanceof SessionOutcome.Applied;
+        (hasResponse ? table.retriesAnswered : table.responsesUnavailable).incrementAndGet();
         return new ProposalReply.Answered<>(outcome);
     }
 
@@ -155,48 +150,6 @@ public final class SessionApplier<R> {
     }
 
     public SessionStats stats() {
-        return new LiveStats();
-    }
-
-    private final class LiveStats implements SessionStats {
-        @Override
-        public int sessions() {
-            return table.sessionCount();
-        }
-
-        @Override
-        public int requests() {
-            return table.requestCount();
-        }
-
-        @Override
-        public long cachedBytes() {
-            return table.cachedBytes();
-        }
-
-        @Override
-        public long retriesAnswered() {
-            return retriesAnswered.get();
-        }
-
-        @Override
-        public long responsesUnavailable() {
-            return responsesUnavailable.get();
-        }
-
-        @Override
-        public long expired() {
-            return table.expiredCount();
-        }
-
-        @Override
-        public long evicted() {
-            return table.evictedCount();
-        }
-
-        @Override
-        public long codecFailures() {
-            return codec == null ? 0 : codec.failures();
-        }
+        return table;
     }
 }

@@ -112,7 +112,7 @@ public final class SessionExpirer {
             session.timer = new Entry(queuedIndex, deadlineNanos);
             byDeadline.add(session.timer);
         }
-        int open = table.sessionCount();
+        int open = table.sessions();
         if (byDeadline.size() - open > open / ENDED_DIVISOR) {
             byDeadline.removeIf(this::isObsolete);
         }

@@ -4,6 +4,7 @@ import io.jangada.node.internal.buffer.ByteQueue;
 import io.jangada.node.internal.wire.NodeCommand;
 import io.jangada.node.session.SessionId;
 import io.jangada.node.session.SessionLimits;
+import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Bytes;
 
 import org.jspecify.annotations.Nullable;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The open sessions and the requests that they remember, kept within the {@link SessionLimits}. It
@@ -25,7 +27,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * <p>The apply thread changes the table. Other threads may find and iterate sessions, and read the
  * counts.
  */
-public final class SessionTable {
+public final class SessionTable implements SessionStats {
     private final ConcurrentSkipListMap<Long, Session> byOpeningIndex =
             new ConcurrentSkipListMap<>();
     private final ConcurrentSkipListMap<Long, Session> byLastUsedIndex =
@@ -40,6 +42,11 @@ public final class SessionTable {
     private volatile long expiredCount;
     private volatile long evictedCount;
     private volatile long restoreCount;
+
+    // This member's counts of its answers, which are not replicated.
+    final AtomicLong retriesAnswered = new AtomicLong();
+    final AtomicLong responsesUnavailable = new AtomicLong();
+    final AtomicLong codecFailures = new AtomicLong();
 
     /** Returns the session, or null if it has ended or never existed. */
     @Nullable Session find(SessionId id) {
@@ -95,7 +102,7 @@ public final class SessionTable {
             Session idle = byLastUsedIndex.get(lastUsedIndex);
             if (idle != null) {
                 remove(idle);
-                expiredCount = expiredCount() + 1;
+                expiredCount = expired() + 1;
             }
         }
     }
@@ -108,7 +115,7 @@ public final class SessionTable {
     }
 
     private void count(AppliedRequest request) {
-        requestCount = requestCount() + 1;
+        requestCount = requests() + 1;
         if (request.response != null) {
             cached.put(request.index, request);
             cachedBytes = cachedBytes() + request.response.size();
@@ -116,7 +123,7 @@ public final class SessionTable {
     }
 
     private void forget(Map<Long, AppliedRequest> requests) {
-        requestCount = requestCount() - requests.size();
+        requestCount = requests() - requests.size();
         requests.values().forEach(this::dropResponse);
         requests.clear();
     }
@@ -134,7 +141,7 @@ public final class SessionTable {
         while (sessionCount > SessionLimits.SESSIONS_MAX
                 || requestCount > SessionLimits.REQUESTS_MAX) {
             remove(byLastUsedIndex.firstEntry().getValue());
-            evictedCount = evictedCount() + 1;
+            evictedCount = evicted() + 1;
         }
         while (cachedBytes > SessionLimits.CACHE_BYTES_MAX) {
             dropResponse(cached.firstEntry().getValue());
@@ -146,7 +153,7 @@ public final class SessionTable {
      * have equal bytes, and an empty one none.
      */
     public List<Bytes> encode() {
-        return SessionSnapshot.encode(sessions());
+        return SessionSnapshot.encode(all());
     }
 
     /**
@@ -155,7 +162,7 @@ public final class SessionTable {
      * @throws IllegalArgumentException if the bytes are malformed
      */
     public void restore(ByteQueue bytes) {
-        List.copyOf(sessions()).forEach(this::remove);
+        List.copyOf(all()).forEach(this::remove);
         SessionSnapshot.decode(bytes).forEach(this::add);
         new TreeMap<>(cached).forEach(cached::putLast);
         restoreCount = restoreCount() + 1;
@@ -169,7 +176,7 @@ public final class SessionTable {
 
     /** Makes room for a snapshot's table. No request may be applied until that is restored. */
     public void prepareRestore() {
-        sessions().forEach(session -> forget(session.requests));
+        all().forEach(session -> forget(session.requests));
     }
 
     /** An upper bound of the size of {@link #encode}. */
@@ -178,7 +185,7 @@ public final class SessionTable {
     }
 
     /** The sessions in the order of their opening. */
-    Collection<Session> sessions() {
+    Collection<Session> all() {
         return byOpeningIndex.values();
     }
 
@@ -204,23 +211,43 @@ public final class SessionTable {
         return sessionCount == 0;
     }
 
-    int sessionCount() {
+    @Override
+    public int sessions() {
         return sessionCount;
     }
 
-    int requestCount() {
+    @Override
+    public int requests() {
         return requestCount;
     }
 
-    long cachedBytes() {
+    @Override
+    public long cachedBytes() {
         return cachedBytes;
     }
 
-    long expiredCount() {
+    @Override
+    public long expired() {
         return expiredCount;
     }
 
-    long evictedCount() {
+    @Override
+    public long evicted() {
         return evictedCount;
+    }
+
+    @Override
+    public long retriesAnswered() {
+        return retriesAnswered.get();
+    }
+
+    @Override
+    public long responsesUnavailable() {
+        return responsesUnavailable.get();
+    }
+
+    @Override
+    public long codecFailures() {
+        return codecFailures.get();
     }
 }

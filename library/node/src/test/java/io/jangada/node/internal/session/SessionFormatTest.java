@@ -85,8 +85,8 @@ class SessionFormatTest {
         SessionTable table = new SessionTable();
         table.open(ID, 1000);
         table.open(new SessionId(4, 4), 1000);
-        table.sessions().forEach(each -> table.use(each, each.id.index(), 5));
-        Session session = table.sessions().iterator().next();
+        table.all().forEach(each -> table.use(each, each.id.index(), 5));
+        Session session = table.all().iterator().next();
         table.use(session, 9, 5);
         table.remember(session, 6, new AppliedRequest(9, 2, Bytes.EMPTY, null));
         table.remember(session, 5, new AppliedRequest(8, 1, bytes("aa"), bytes("bbcc")));
