@@ -21,7 +21,6 @@ import io.jangada.kv.internal.command.CommandExecutor;
 import io.jangada.kv.internal.command.LeaseTable;
 import io.jangada.kv.internal.command.QueryExecutor;
 import io.jangada.kv.internal.command.RevisionImporter;
-import io.jangada.kv.internal.disk.OpenedStorage;
 import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.mvcc.RevisionPin;
@@ -65,11 +64,11 @@ public final class Store {
         return open(new MemoryEngineDirectory().create(), MEMORY_CACHE_BYTES);
     }
 
-    Store(OpenedStorage contents) {
-        StoreState state = contents.state();
-        storage = contents.storage();
+    Store(VersionStorage storage) {
+        this.storage = storage;
+        StoreState state = storage.committed();
         history = new StoreHistory(storage, state);
-        leases = new LeaseTable(storage, state, contents.leases());
+        leases = new LeaseTable(storage, state, storage.readLeases());
         commands = new CommandExecutor(history, leases, state);
         queries = new QueryExecutor(history);
     }
@@ -84,7 +83,7 @@ public final class Store {
      * @throws EngineException if the engine fails, is corrupt, or has the format of a later release
      */
     public static Store open(StorageEngine engine, long cacheBytes) {
-        return new Store(VersionStorage.open(engine, cacheBytes, true));
+        return new Store(new VersionStorage(engine, cacheBytes, true));
     }
 
     /**
@@ -94,7 +93,7 @@ public final class Store {
      * would undo; all other reads ignore those.
      */
     public static Store openReadOnly(StorageEngine engine, long cacheBytes) {
-        return new Store(VersionStorage.open(engine, cacheBytes, false));
+        return new Store(new VersionStorage(engine, cacheBytes, false));
     }
 
     /**

@@ -7,9 +7,8 @@ import io.jangada.kv.KeyRange;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Finds the ranges that contain a key, in logarithmic time for each. It is an AVL tree, ordered by
@@ -22,7 +21,6 @@ final class IntervalTree<V> {
     private static final class Node<V> {
         final KeyRange keyRange;
         final V value;
-        final long sequence;
         @Nullable Node<V> left;
         @Nullable Node<V> right;
         int height = 1;
@@ -30,10 +28,9 @@ final class IntervalTree<V> {
         /** The range of this subtree that ends last. */
         KeyRange farthest;
 
-        Node(KeyRange keyRange, V value, long sequence) {
+        Node(KeyRange keyRange, V value) {
             this.keyRange = keyRange;
             this.value = value;
-            this.sequence = sequence;
             this.farthest = keyRange;
         }
 
@@ -47,12 +44,11 @@ final class IntervalTree<V> {
     }
 
     private @Nullable Node<V> root;
-    private long nextSequence;
     private long visits;
 
     /** Adds a range that is not in the tree. */
     void add(KeyRange keyRange, V value) {
-        root = insert(root, new Node<>(keyRange, value, nextSequence++));
+        root = insert(root, new Node<>(keyRange, value));
     }
 
     /** Removes a range that is in the tree. */
@@ -60,19 +56,9 @@ final class IntervalTree<V> {
         root = delete(requireNonNull(root), keyRange);
     }
 
-    /**
-     * Returns the values of the ranges that contain {@code key}, in the order of their addition.
-     */
-    List<V> find(Key key) {
-        if (root == null) {
-            return List.of();
-        }
-        List<Node<V>> found = new ArrayList<>();
+    /** Visits the values of the ranges that contain {@code key}, in the order of the ranges. */
+    void find(Key key, Consumer<V> found) {
         collect(root, key, found);
-        found.sort(Comparator.comparingLong(node -> node.sequence));
-        List<V> values = new ArrayList<>(found.size());
-        found.forEach(node -> values.add(node.value));
-        return values;
     }
 
     /** The number of nodes that {@link #find} has entered. */
@@ -80,7 +66,7 @@ final class IntervalTree<V> {
         return visits;
     }
 
-    private void collect(@Nullable Node<V> node, Key key, List<Node<V>> found) {
+    private void collect(@Nullable Node<V> node, Key key, Consumer<V> found) {
         if (node == null || !endsAfter(node.farthest, key)) {
             return;
         }
@@ -88,7 +74,7 @@ final class IntervalTree<V> {
         collect(node.left, key, found);
         if (node.keyRange.key().compareTo(key) <= 0) {
             if (endsAfter(node.keyRange, key)) {
-                found.add(node);
+                found.accept(node.value);
             }
             collect(node.right, key, found);
         }

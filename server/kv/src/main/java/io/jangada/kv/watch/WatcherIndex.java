@@ -14,12 +14,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
- * Finds the watchers of a changed key. Single-key watches cost one lookup and prefix watches one
- * lookup per distinct prefix length; these are nearly all watches. Other ranges are in an interval
- * tree.
+ * Finds the watchers of a changed key. Single-key watches cost one lookup, and ranges are in an
+ * interval tree.
  */
 final class WatcherIndex {
 
@@ -90,13 +88,8 @@ final class WatcherIndex {
     /** A range has one group for each filter in use, so at most eight. */
     private final Map<KeyRange, List<Group>> groups = new LinkedHashMap<>();
 
-    private final IntervalTree<List<Group>> otherRanges = new IntervalTree<>();
+    private final IntervalTree<List<Group>> ranges = new IntervalTree<>();
     private int size;
-
-    /**
-     * The number of watched prefixes of each length. Sparse, because a client chooses the lengths.
-     */
-    private final Map<Integer, Integer> prefixCounts = new TreeMap<>();
 
     static WatcherIndex of(List<Watcher> watchers) {
         WatcherIndex index = new WatcherIndex();
@@ -110,7 +103,9 @@ final class WatcherIndex {
         if (ofSpan == null) {
             ofSpan = new ArrayList<>(1);
             groups.put(keyRange, ofSpan);
-            updateRangeIndex(keyRange, ofSpan, 1);
+            if (!keyRange.isSingleKey()) {
+                ranges.add(keyRange, ofSpan);
+            }
         }
         Group group = groupOf(watcher);
         if (group == null) {
@@ -140,25 +135,9 @@ final class WatcherIndex {
         List<Group> ofSpan = requireNonNull(groups.get(keyRange));
         if (group.isEmpty() && ofSpan.remove(group) && ofSpan.isEmpty()) {
             groups.remove(keyRange);
-            updateRangeIndex(keyRange, ofSpan, -1);
-        }
-    }
-
-    private void updateRangeIndex(KeyRange keyRange, List<Group> ofSpan, int delta) {
-        if (keyRange.isSingleKey()) {
-            return;
-        }
-        int length = keyRange.key().size();
-        if (!keyRange.equals(KeyRange.prefix(keyRange.key()))) {
-            if (delta > 0) {
-                otherRanges.add(keyRange, ofSpan);
-            } else {
-                otherRanges.remove(keyRange);
+            if (!keyRange.isSingleKey()) {
+                ranges.remove(keyRange);
             }
-            return;
-        }
-        if (prefixCounts.merge(length, delta, Integer::sum) == 0) {
-            prefixCounts.remove(length);
         }
     }
 
@@ -166,18 +145,7 @@ final class WatcherIndex {
     void find(KeyVersion change, List<Group> found) {
         Key key = change.key();
         add(groups.get(KeyRange.of(key)), change, found);
-        for (int length : prefixCounts.keySet()) {
-            if (length > key.size()) {
-                break;
-            }
-            if (length > 0) {
-                Key prefix = length == key.size() ? key : Key.copyOf(key.buffer().limit(length));
-                add(groups.get(KeyRange.prefix(prefix)), change, found);
-            }
-        }
-        for (List<Group> ofSpan : otherRanges.find(key)) {
-            add(ofSpan, change, found);
-        }
+        ranges.find(key, ofSpan -> add(ofSpan, change, found));
     }
 
     private static void add(@Nullable List<Group> ofSpan, KeyVersion change, List<Group> found) {

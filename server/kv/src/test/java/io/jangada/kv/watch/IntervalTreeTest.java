@@ -37,8 +37,9 @@ final class IntervalTreeTest {
                 tree.add(keyRange, keyRange);
             }
             Key key = key(random.nextInt(-2, 70));
-            assertThat(tree.find(key))
-                    .isEqualTo(model.stream().filter(each -> each.contains(key)).toList());
+            assertThat(find(key))
+                    .containsExactlyInAnyOrderElementsOf(
+                            model.stream().filter(each -> each.contains(key)).toList());
         }
     }
 
@@ -52,8 +53,14 @@ final class IntervalTreeTest {
         }
         for (int i = 0; i < ranges; i += 98) {
             long before = tree.visits();
-            assertThat(tree.find(key(i))).hasSize(1);
+            assertThat(find(key(i))).hasSize(1);
             assertThat(tree.visits() - before).isLessThan(20);
         }
+    }
+
+    private List<KeyRange> find(Key key) {
+        List<KeyRange> found = new ArrayList<>();
+        tree.find(key, found::add);
+        return found;
     }
 }

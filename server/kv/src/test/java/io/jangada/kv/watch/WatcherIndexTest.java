@@ -24,9 +24,7 @@ final class WatcherIndexTest {
         public void compacted(long compactRevision) {}
     }
 
-    /**
-     * Recognizing a prefix copies it once. A counter for each length would take four times as much.
-     */
+    /** A counter for each length would take four times the size of the prefix. */
     @Test
     void allocatesNoCounterForEachByteOfAPrefix() {
         Key prefix = Key.of("k".repeat(4 << 20));

@@ -222,7 +222,7 @@ public final class EngineStoreBuilder {
         return count;
     }
 
-    public OpenedStorage open(SortedLeases leases) {
+    public VersionStorage open(SortedLeases leases) {
         Histories histories = requireNonNull(header).histories();
         var state =
                 new StoreState(
@@ -243,6 +243,6 @@ public final class EngineStoreBuilder {
         }
         VersionStorage.initialize(buffer, new Records.Commit(state, nextId, true));
         buffer.write();
-        return VersionStorage.open(engine, memory.cacheBytes(), true);
+        return new VersionStorage(engine, memory.cacheBytes(), true);
     }
 }

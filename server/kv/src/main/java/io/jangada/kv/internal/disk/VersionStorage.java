@@ -99,14 +99,9 @@ public final class VersionStorage {
     /** The reasons not to collect garbage: corruption in its way, or a {@link DerivedKeyIndex}. */
     private int collectorHolds;
 
-    public static OpenedStorage open(StorageEngine engine, long cacheBytes, boolean writable) {
-        VersionStorage storage = new VersionStorage(engine, new EngineMemory(cacheBytes), writable);
-        return new OpenedStorage(storage, storage.committed, storage.readLeases());
-    }
-
-    private VersionStorage(StorageEngine engine, EngineMemory memory, boolean writable) {
+    public VersionStorage(StorageEngine engine, long cacheBytes, boolean writable) {
         this.engine = engine;
-        this.memory = memory;
+        this.memory = new EngineMemory(cacheBytes);
         this.writable = writable;
         buffer = new WriteBuffer(engine, memory.writeBufferBytes(), this::recordCommit);
         bufferedCommitBytes = memory.bufferedCommitBytes();
@@ -207,7 +202,12 @@ public final class VersionStorage {
         historiesChanged = true;
     }
 
-    private SortedLeases readLeases() {
+    /** The state of the last commit. */
+    public StoreState committed() {
+        return committed;
+    }
+
+    public SortedLeases readLeases() {
         SortedLeases leases = SortedLeases.EMPTY;
         Iterator<Lease> stored =
                 reader.cursor(Table.METADATA, Records.LEASES_START, Records.LEASES_END)

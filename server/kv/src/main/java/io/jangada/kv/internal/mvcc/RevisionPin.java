@@ -1,12 +1,7 @@
 package io.jangada.kv.internal.mvcc;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-
 /** One holder's entry in a {@link PinRegistry}. Any thread may close it, more than once. */
 public final class RevisionPin implements AutoCloseable {
-    private static final VarHandle CLOSED =
-            VarHandles.field(MethodHandles.lookup(), "closed", boolean.class);
 
     private final PinRegistry pins;
     private final long revision;
@@ -37,8 +32,14 @@ public final class RevisionPin implements AutoCloseable {
 
     @Override
     public void close() {
-        if (CLOSED.compareAndSet(this, false, true)) {
+        if (tryMarkClosed()) {
             pins.release(revision);
         }
+    }
+
+    private synchronized boolean tryMarkClosed() {
+        boolean wasOpen = !closed;
+        closed = true;
+        return wasOpen;
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class VersionStorageTest {
     private final VersionStorage storage =
-            VersionStorage.open(new MemoryEngineDirectory().create(), 1 << 20, true).storage();
+            new VersionStorage(new MemoryEngineDirectory().create(), 1 << 20, true);
 
     /** The index's lock stops the writer, and lets this thread's scan report its count. */
     @Test
