@@ -1,8 +1,10 @@
 package io.jangada.database;
 
-import io.jangada.database.internal.codec.ResultFormat;
+import io.jangada.database.internal.codec.FieldDecoder;
+import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Refusal;
+import io.jangada.kv.RequestValidator;
 import io.jangada.kv.Result;
 import io.jangada.kv.internal.disk.StoredPairs;
 import io.jangada.node.session.ResultCodec;
@@ -30,6 +32,17 @@ public final class DatabaseResultCodec implements ResultCodec<Result> {
     /** The codec, which has no state. */
     public static final DatabaseResultCodec INSTANCE = new DatabaseResultCodec();
 
+    private static final int REFUSAL = 0;
+    private static final int PUT = 1;
+    private static final int DELETE = 2;
+    private static final int RANGE = 3;
+    private static final int TXN = 4;
+    private static final int COMPACT = 5;
+    private static final int DONE = 6;
+
+    /** A refusal's code is its position here. A test pins every code. */
+    private static final List<Refusal> REFUSALS = List.of(Refusal.values());
+
     private DatabaseResultCodec() {}
 
     /**
@@ -53,7 +66,62 @@ public final class DatabaseResultCodec implements ResultCodec<Result> {
 
     @Override
     public Bytes encode(Result result) {
-        return ResultFormat.encode(result);
+        FieldEncoder to = new FieldEncoder();
+        switch (result) {
+            case Refusal refusal -> {
+                to.oneByte(REFUSAL);
+                to.oneByte(REFUSALS.indexOf(refusal));
+            }
+            case Result.Answer answer -> writeAnswer(answer, to);
+        }
+        return to.bytes();
+    }
+
+    private static void writeAnswer(Result.Answer answer, FieldEncoder to) {
+        switch (answer) {
+            case Result.PutResult(var _, KeyValue prev) -> {
+                start(PUT, answer, to).oneByte(prev == null ? 0 : 1);
+                if (prev != null) {
+                    writePair(prev, to);
+                }
+            }
+            case Result.DeleteResult delete -> {
+                start(DELETE, answer, to).signed(delete.deleted());
+                writePairs(delete.prevs(), to);
+            }
+            case Result.RangeResult range -> {
+                writePairs(range.kvs(), start(RANGE, answer, to));
+                to.oneByte(range.more() ? 1 : 0);
+                to.signed(range.count());
+            }
+            case Result.TxnResult txn -> {
+                start(TXN, answer, to).oneByte(txn.succeeded() ? 1 : 0);
+                to.unsigned(txn.results().size());
+                txn.results().forEach(nested -> writeAnswer(nested, to));
+            }
+            case Result.CompactResult _ -> start(COMPACT, answer, to);
+            case Result.Done _ -> start(DONE, answer, to);
+        }
+    }
+
+    private static FieldEncoder start(int type, Result.Answer answer, FieldEncoder to) {
+        to.oneByte(type);
+        to.signed(answer.revision());
+        return to;
+    }
+
+    private static void writePairs(List<KeyValue> pairs, FieldEncoder to) {
+        to.unsigned(pairs.size());
+        pairs.forEach(pair -> writePair(pair, to));
+    }
+
+    private static void writePair(KeyValue pair, FieldEncoder to) {
+        to.key(pair.key());
+        to.signed(pair.createRevision());
+        to.signed(pair.modRevision());
+        to.signed(pair.version());
+        to.value(pair.value());
+        to.signed(pair.lease());
     }
 
     /**
@@ -63,7 +131,49 @@ public final class DatabaseResultCodec implements ResultCodec<Result> {
      */
     @Override
     public Result decode(Bytes bytes) {
-        return ResultFormat.decode(bytes);
+        FieldDecoder from =
+                new FieldDecoder(
+                        bytes, what -> new IllegalArgumentException("malformed result: " + what));
+        int type = from.oneByte();
+        Result result =
+                type == REFUSAL ? from.oneOf(REFUSALS, "refusal") : readAnswer(type, 1, from);
+        from.requireEnd();
+        return result;
+    }
+
+    private static Result.Answer readAnswer(int type, int depth, FieldDecoder from) {
+        long revision = from.signed();
+        return switch (type) {
+            case PUT -> new Result.PutResult(revision, from.flag() ? readPair(from) : null);
+            case DELETE -> new Result.DeleteResult(revision, from.signed(), readPairs(from));
+            case RANGE ->
+                    new Result.RangeResult(revision, readPairs(from), from.flag(), from.signed());
+            case TXN -> new Result.TxnResult(revision, from.flag(), readAnswers(depth, from));
+            case COMPACT -> new Result.CompactResult(revision);
+            case DONE -> new Result.Done(revision);
+            default -> throw from.malformed("unknown result type " + type);
+        };
+    }
+
+    private static List<Result.Answer> readAnswers(int depth, FieldDecoder from) {
+        if (depth > RequestValidator.DEPTH_MAX) {
+            throw from.malformed("transactions nest deeper than " + RequestValidator.DEPTH_MAX);
+        }
+        return from.list(() -> readAnswer(from.oneByte(), depth + 1, from));
+    }
+
+    private static List<KeyValue> readPairs(FieldDecoder from) {
+        return from.list(() -> readPair(from));
+    }
+
+    private static KeyValue readPair(FieldDecoder from) {
+        return new KeyValue(
+                from.key(),
+                from.signed(),
+                from.signed(),
+                from.signed(),
+                from.value(),
+                from.signed());
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.jangada.database.internal.codec.DecodedCommand;
 import io.jangada.database.internal.engine.CheckpointImage;
 import io.jangada.database.internal.engine.DatabaseEngine;
 import io.jangada.database.internal.engine.EngineRestorer;
+import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.database.internal.engine.StoreMigrator;
 import io.jangada.database.internal.salvage.StoreSalvager;
 import io.jangada.kv.Compact;
@@ -34,7 +35,6 @@ import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -60,7 +60,6 @@ public final class DurableDatabase extends Database
     private final long cacheBytes;
     private final StoreMigrator migrator;
     private final StoreSalvager salvager;
-    private final DatabaseMirror mirror;
     private final SortedMap<String, Bytes> records = new TreeMap<>();
 
     /** Closing an engine waits for the disk, which the thread of its last reader may not. */
@@ -73,6 +72,7 @@ public final class DurableDatabase extends Database
     private boolean awaitsActivation;
 
     private @Nullable EngineRestorer restorer;
+    private @Nullable EngineRestorer copyRestorer;
     private Position committed = Position.NONE;
     private long discardedResultsUpTo;
 
@@ -113,7 +113,6 @@ public final class DurableDatabase extends Database
         this.migrator = new StoreMigrator(stepBytes);
         this.salvager =
                 new StoreSalvager(this::store, directory, cacheBytes, usableBytes, stepBytes);
-        this.mirror = new DatabaseMirror(this);
     }
 
     /**
@@ -161,7 +160,7 @@ public final class DurableDatabase extends Database
             if (copy == null) {
                 throw failure;
             }
-            switchToCopy(engine, copy);
+            switchToSalvaged(engine, copy);
             return super.apply(index, command, budget);
         }
     }
@@ -185,7 +184,7 @@ public final class DurableDatabase extends Database
                                     Long.MAX_VALUE);
         }
         salvager.cancel();
-        Loader copy = mirror.startCopy();
+        Loader copy = startCopy();
         try (Image renumbered = new RenumberedImage(snapshot(), fork)) {
             for (Bytes piece = renumbered.next(); piece != null; piece = renumbered.next()) {
                 copy.take(piece);
@@ -195,11 +194,9 @@ public final class DurableDatabase extends Database
         return new Result.Done(store().revision());
     }
 
-    private void switchToCopy(DatabaseEngine damaged, DatabaseEngine copy) {
+    private void switchToSalvaged(DatabaseEngine damaged, DatabaseEngine copy) {
         String found = describeCorruption(damaged);
-        damaged.copyResultsTo(copy);
-        damaged.mirror().copyStateTo(copy.mirror());
-        switchTo(copy, auth(), store().sortsEventsByKey());
+        switchToCopy(copy, auth(), store().sortsEventsByKey());
         LOG.log(
                 Level.WARNING,
                 found
@@ -207,16 +204,11 @@ public final class DurableDatabase extends Database
                         + " Check this member's disk");
     }
 
-    void switchToMirroredCopy(DatabaseEngine copy, AuthStore auth) {
-        DatabaseEngine replaced = Objects.requireNonNull(current);
+    private void switchToCopy(DatabaseEngine copy, AuthStore auth, boolean sortEventsByKey) {
+        DatabaseEngine replaced = requireEngine();
         replaced.copyResultsTo(copy);
         replaced.mirror().copyStateTo(copy.mirror());
-        switchTo(copy, auth, false);
-    }
-
-    /** Null until the store has been opened or needed. Any thread may call this. */
-    @Nullable DatabaseEngine engine() {
-        return current;
+        switchTo(copy, auth, sortEventsByKey);
     }
 
     /** A mirror is written past the commands that a copy would receive, so a peer replaces it. */
@@ -256,7 +248,7 @@ public final class DurableDatabase extends Database
     }
 
     /** Returns the engine, and first creates it if there is none. */
-    DatabaseEngine requireEngine() {
+    private DatabaseEngine requireEngine() {
         DatabaseEngine engine = current;
         if (engine == null) {
             StorageEngine created = directory.create();
@@ -341,7 +333,7 @@ public final class DurableDatabase extends Database
         DatabaseEngine copy =
                 engine.corruption() != null && canSalvage(engine) ? salvager.maintain() : null;
         if (copy != null) {
-            switchToCopy(engine, copy);
+            switchToSalvaged(engine, copy);
             commit(committed);
             return true;
         }
@@ -468,18 +460,20 @@ public final class DurableDatabase extends Database
     @Override
     public Loader restorer(int clusterVersion) {
         salvager.cancel();
-        mirror.abortCopy();
+        abortCopy();
         abortImport();
         restorer =
-                newRestorer((engine, auth) -> {
-                    restorer = null;
-                    switchTo(engine, auth, clusterVersion < Database.WRITE_ORDER_CLUSTER_VERSION);
-                });
+                new EngineRestorer(
+                        directory,
+                        cacheBytes,
+                        (engine, auth) -> {
+                            restorer = null;
+                            switchTo(
+                                    engine,
+                                    auth,
+                                    clusterVersion < Database.WRITE_ORDER_CLUSTER_VERSION);
+                        });
         return restorer;
-    }
-
-    EngineRestorer newRestorer(BiConsumer<DatabaseEngine, AuthStore> onRestored) {
-        return new EngineRestorer(directory, cacheBytes, onRestored);
     }
 
     /** The commit that activates a new engine also makes it durable. */
@@ -496,9 +490,49 @@ public final class DurableDatabase extends Database
         }
     }
 
-    /** Lets the database hold the data of another store. */
-    public DatabaseMirror mirror() {
-        return mirror;
+    /**
+     * What the database keeps to mirror another store; null if it has no engine yet. Any thread.
+     */
+    public @Nullable MirrorRecords mirror() {
+        DatabaseEngine engine = current;
+        return engine == null ? null : engine.mirror();
+    }
+
+    public MirrorRecords requireMirror() {
+        return requireEngine().mirror();
+    }
+
+    /**
+     * Starts to restore a snapshot beside the store, which goes on serving. At its end the restorer
+     * replaces the store and the users, and keeps the mirror's state without its pieces.
+     */
+    public Loader startCopy() {
+        abortCopy();
+        copyRestorer =
+                new EngineRestorer(
+                        directory,
+                        cacheBytes,
+                        (engine, auth) -> {
+                            copyRestorer = null;
+                            switchToCopy(engine, auth, false);
+                        });
+        return copyRestorer;
+    }
+
+    /** Whether the restorer of {@link #startCopy} is still open. A Raft snapshot aborts it. */
+    public boolean isCopying() {
+        return copyRestorer != null;
+    }
+
+    public void abortCopy() {
+        if (copyRestorer != null) {
+            copyRestorer.close();
+            copyRestorer = null;
+        }
+    }
+
+    public void replaceAuth(AuthStore.State state) {
+        replace(store(), new AuthStore(state));
     }
 
     /**

@@ -12,8 +12,12 @@ import io.jangada.raft.ServerId;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,7 +54,10 @@ public final class ConsistencyChecker implements AutoCloseable {
 
     // The remaining fields belong to the thread that calls turn.
     private final TreeMap<Long, CheckRound> rounds = new TreeMap<>();
-    private final PeerAlarms peerAlarms = new PeerAlarms();
+
+    /** As far as the log since the last start or restore shows them. */
+    private final TreeMap<ServerId, Alarm> peerAlarms = new TreeMap<>();
+
     private @Nullable Hashing hashing;
 
     /** The check that the alarm rests on; 0 without an alarm. */
@@ -67,17 +74,26 @@ public final class ConsistencyChecker implements AutoCloseable {
     private long lastCheckNanos;
     private long checkedCompactRevision = -1;
 
+    /** Whether the entry at {@code index} has raised or cleared a member's alarm. */
+    private record Alarm(long index, boolean raised) {}
+
     /** The hash that is being computed. */
     private static final class Hashing {
         final CheckRound round;
-        final StateHasher hasher;
+        final StoreImage snapshot;
+        final MessageDigest digest;
         final long startNanos;
         long nextPieceNanos;
         boolean urgent;
 
-        Hashing(CheckRound round, StateHasher hasher, long startNanos) {
+        Hashing(CheckRound round, StoreImage snapshot, long startNanos) {
             this.round = round;
-            this.hasher = hasher;
+            this.snapshot = snapshot.reopenForComparing();
+            try {
+                this.digest = MessageDigest.getInstance("SHA-256");
+            } catch (NoSuchAlgorithmException absent) {
+                throw new IllegalStateException("every JVM has SHA-256", absent);
+            }
             this.startNanos = startNanos;
             this.nextPieceNanos = startNanos;
         }
@@ -161,7 +177,7 @@ public final class ConsistencyChecker implements AutoCloseable {
         for (CheckRound round : rounds.values()) {
             evaluate(host, round, members, nowNanos);
         }
-        peerAlarms.forgetRemoved(members);
+        peerAlarms.keySet().retainAll(members.all());
         publishAlarms();
         if (pendingRebuild != null && host.tryRebuild(pendingRebuild)) {
             pendingRebuild = null;
@@ -185,7 +201,7 @@ public final class ConsistencyChecker implements AutoCloseable {
             case Disarm disarm -> {
                 for (ServerId member : host.members().all()) {
                     if (disarm.names(member) && !member.equals(self)) {
-                        peerAlarms.set(member, applied.index(), false);
+                        setPeerAlarm(member, applied.index(), false);
                     }
                 }
                 if (disarm.names(self) && applied.index() >= decidedIndex) {
@@ -209,7 +225,7 @@ public final class ConsistencyChecker implements AutoCloseable {
         lastCheckNanos = nowNanos;
         StoreImage snapshot = applied.snapshot();
         if (snapshot != null) {
-            hashing = new Hashing(round, new StateHasher(snapshot), nowNanos);
+            hashing = new Hashing(round, snapshot, nowNanos);
             checkedCompactRevision = snapshot.compactRevision();
         }
         if (hashing != null) {
@@ -254,19 +270,23 @@ public final class ConsistencyChecker implements AutoCloseable {
         if (!current.urgent && nowNanos - current.nextPieceNanos < 0) {
             return;
         }
-        int bytes;
+        Bytes piece;
         try {
-            bytes = current.hasher.hashNextPiece();
+            piece = current.snapshot.next();
         } catch (EngineException unreadable) {
             endHashing(); // The engine reports its failure to the apply thread.
             return;
         }
-        if (bytes > 0) {
+        if (piece != null) {
+            current.digest.update(piece.buffer());
             current.nextPieceNanos =
-                    nowNanos + TimeUnit.SECONDS.toNanos(bytes) / policy.bytesPerSecond();
+                    nowNanos + TimeUnit.SECONDS.toNanos(piece.size()) / policy.bytesPerSecond();
             return;
         }
-        StateHash hash = current.hasher.finish();
+        long digest = ByteBuffer.wrap(current.digest.digest()).getLong();
+        var hash =
+                new StateHash(
+                        current.snapshot.revision(), current.snapshot.compactRevision(), digest);
         endHashing();
         long waitNanos = SLOWER_PEER_FACTOR * (nowNanos - current.startNanos);
         long deadlineNanos = nowNanos + Math.max(waitNanos, policy.timeout().toNanos());
@@ -281,7 +301,7 @@ public final class ConsistencyChecker implements AutoCloseable {
 
     private void endHashing() {
         if (hashing != null) {
-            hashing.hasher.close();
+            hashing.snapshot.close();
             hashing = null;
             inbox.endHashing();
         }
@@ -300,7 +320,7 @@ public final class ConsistencyChecker implements AutoCloseable {
             if (member.equals(self)) {
                 onOwnVerdict(host, round, verdict);
             } else if (verdict != CheckVerdict.INCONCLUSIVE) {
-                peerAlarms.set(member, round.index, verdict != CheckVerdict.AGREES);
+                setPeerAlarm(member, round.index, verdict != CheckVerdict.AGREES);
             }
         }
     }
@@ -353,8 +373,17 @@ public final class ConsistencyChecker implements AutoCloseable {
         }
     }
 
+    /** Raises or clears an alarm, unless a later log entry has already decided about it. */
+    private void setPeerAlarm(ServerId member, long index, boolean raised) {
+        peerAlarms.merge(
+                member,
+                new Alarm(index, raised),
+                (known, next) -> next.index >= known.index ? next : known);
+    }
+
     private void publishAlarms() {
-        SortedSet<ServerId> raised = new TreeSet<>(peerAlarms.raised());
+        SortedSet<ServerId> raised = new TreeSet<>(peerAlarms.keySet());
+        raised.removeIf(member -> !Objects.requireNonNull(peerAlarms.get(member)).raised);
         if (alarmIndex > 0) {
             raised.add(self);
         }

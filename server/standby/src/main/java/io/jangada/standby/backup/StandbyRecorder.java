@@ -1,7 +1,6 @@
 package io.jangada.standby.backup;
 
 import io.jangada.backup.archive.timeline.Discontinuity;
-import io.jangada.database.DatabaseMirror;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.Histories;
@@ -37,12 +36,12 @@ public final class StandbyRecorder {
             Histories histories) {}
 
     private final StandbyMachine machine;
-    private final DatabaseMirror mirror;
+    private final DurableDatabase database;
     private @Nullable Before before;
 
     public StandbyRecorder(DurableDatabase database) {
         this.machine = new StandbyMachine(database);
-        this.mirror = database.mirror();
+        this.database = database;
     }
 
     /**
@@ -56,7 +55,7 @@ public final class StandbyRecorder {
     }
 
     public void beforeCommand() {
-        MirrorRecords records = mirror.records();
+        MirrorRecords records = database.mirror();
         Store store = machine.store();
         before =
                 new Before(
@@ -97,7 +96,7 @@ public final class StandbyRecorder {
         List<Bytes> pieces = new ArrayList<>();
         long bytes = 0;
         while (pieces.size() < transfer.pieces() && bytes <= STAGED_BYTES_MAX) {
-            pieces.add(mirror.requireRecords().readPiece(transfer.id(), pieces.size()));
+            pieces.add(database.requireMirror().readPiece(transfer.id(), pieces.size()));
             bytes += pieces.getLast().size();
         }
         return bytes <= STAGED_BYTES_MAX ? pieces : null;

@@ -38,7 +38,7 @@ public final class StandbyReplayer implements Replay.Applier {
             return;
         }
         RecordedCommand recorded = RecordedCommand.decode(command);
-        MirrorRecords records = database.mirror().requireRecords();
+        MirrorRecords records = database.requireMirror();
         records.setState(recorded.state(), recorded.isActive());
         for (int number = 0; number < recorded.pieces().size(); number++) {
             records.writePiece(recorded.transferId(), number, recorded.pieces().get(number));
@@ -66,7 +66,7 @@ public final class StandbyReplayer implements Replay.Applier {
                             .toList();
             AuthStore.State auth = machine.auth();
             restore(earlier);
-            database.mirror().replaceAuth(auth);
+            database.replaceAuth(auth);
             RevisionImporter importer = database.store().importer();
             leases.forEach(lease -> importer.setLease(lease.id(), lease.ttl()));
             revisions.forEach(events -> importer.write(events.iterator()));

@@ -1,6 +1,6 @@
 package io.jangada.standby.state;
 
-import io.jangada.database.DatabaseMirror;
+import io.jangada.database.DurableDatabase;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.node.Loader;
 import io.jangada.raft.Bytes;
@@ -16,25 +16,25 @@ import java.util.function.Consumer;
  * from the stored pieces. Owned by the apply thread.
  */
 final class CopyLoader {
-    private final DatabaseMirror mirror;
+    private final DurableDatabase database;
     private long transferId;
     private @Nullable Loader restorer;
     private int loadedPieces;
     private @Nullable String defect;
 
-    CopyLoader(DatabaseMirror mirror) {
-        this.mirror = mirror;
+    CopyLoader(DurableDatabase database) {
+        this.database = database;
     }
 
     /** Loads at most {@code piecesMax} of the pieces that are not loaded yet. */
     void advance(StandbyState.Transfer transfer, int piecesMax) {
-        if (transfer.id() != transferId || (defect == null && !mirror.isCopying())) {
+        if (transfer.id() != transferId || (defect == null && !database.isCopying())) {
             transferId = transfer.id();
-            restorer = mirror.startCopy();
+            restorer = database.startCopy();
             loadedPieces = 0;
             defect = null;
         }
-        MirrorRecords records = mirror.requireRecords();
+        MirrorRecords records = database.requireMirror();
         int end = loadedPieces + Math.min(piecesMax, transfer.pieces() - loadedPieces);
         while (loadedPieces < end) {
             Bytes piece = records.readPiece(transfer.id(), loadedPieces++);
@@ -60,7 +60,7 @@ final class CopyLoader {
     }
 
     void discard() {
-        mirror.abortCopy();
+        database.abortCopy();
         restorer = null;
     }
 }

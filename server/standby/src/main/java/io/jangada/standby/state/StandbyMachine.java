@@ -1,6 +1,5 @@
 package io.jangada.standby.state;
 
-import io.jangada.database.DatabaseMirror;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.internal.engine.MirrorRecords;
 import io.jangada.kv.Compact;
@@ -34,18 +33,16 @@ public final class StandbyMachine {
     private record Decoded(Bytes record, StandbyState state) {}
 
     private final DurableDatabase database;
-    private final DatabaseMirror mirror;
     private final CopyLoader copy;
     private volatile Decoded decoded = new Decoded(Bytes.EMPTY, StandbyState.NONE);
 
     public StandbyMachine(DurableDatabase database) {
         this.database = database;
-        this.mirror = database.mirror();
-        this.copy = new CopyLoader(mirror);
+        this.copy = new CopyLoader(database);
     }
 
     public StandbyState state() {
-        MirrorRecords records = mirror.records();
+        MirrorRecords records = database.mirror();
         Bytes record = records == null ? Bytes.EMPTY : records.state();
         if (record.isEmpty()) {
             return StandbyState.NONE;
@@ -60,7 +57,7 @@ public final class StandbyMachine {
 
     /** Whether no client may change the store: the cluster is a standby, or fenced. */
     public boolean isStandby() {
-        MirrorRecords records = mirror.records();
+        MirrorRecords records = database.mirror();
         return records != null && records.isActive();
     }
 
@@ -151,7 +148,7 @@ public final class StandbyMachine {
     }
 
     private boolean save(StandbyState next) {
-        mirror.requireRecords().setState(StandbyCodec.encode(next), next.isReadOnly());
+        database.requireMirror().setState(StandbyCodec.encode(next), next.isReadOnly());
         return true;
     }
 
@@ -164,7 +161,7 @@ public final class StandbyMachine {
         Transfer transfer = state().transfer();
         if (transfer.pieces() > 0) {
             copy.discard();
-            mirror.requireRecords().deletePieces(transfer.id(), transfer.pieces());
+            database.requireMirror().deletePieces(transfer.id(), transfer.pieces());
             save(state().with(Transfer.NONE));
         }
     }
@@ -176,7 +173,7 @@ public final class StandbyMachine {
         }
         long id = before.pieces() == 0 ? index : before.id();
         Transfer after = new Transfer(id, before.pieces() + 1, stage.isCopy());
-        mirror.requireRecords().writePiece(id, before.pieces(), stage.piece());
+        database.requireMirror().writePiece(id, before.pieces(), stage.piece());
         if (stage.isCopy()) {
             copy.advance(after, PIECES_LOADED_PER_PIECE);
         }
@@ -204,7 +201,7 @@ public final class StandbyMachine {
         if (transfer.isCopy()) {
             return false;
         }
-        MirrorRecords records = mirror.requireRecords();
+        MirrorRecords records = database.requireMirror();
         EventStream events =
                 new EventStream(
                         number ->
@@ -255,7 +252,7 @@ public final class StandbyMachine {
                 withRevision(
                         next, Math.max(next.revision(), before.revision() + (differs ? 1 : 0)));
         if (!adopted.equals(auth())) {
-            mirror.replaceAuth(adopted);
+            database.replaceAuth(adopted);
         }
         return save(state().with(stamp));
     }

@@ -46,7 +46,7 @@ final class StandbyProcess extends StandbyMember {
     /** The deletion of a piece may be in a commit that the store still holds back. */
     MirrorRecords records() {
         machine.store().writeCommits();
-        return Objects.requireNonNull(database.mirror().records());
+        return Objects.requireNonNull(database.mirror());
     }
 
     @Override

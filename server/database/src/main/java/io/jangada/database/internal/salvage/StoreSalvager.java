@@ -206,7 +206,7 @@ public final class StoreSalvager implements Patcher {
 
     @Override
     public @Nullable Bytes read(Bytes request) {
-        return ValuePatches.read(current.get(), request);
+        return ValueRepair.patchFor(current.get(), request);
     }
 
     @Override
