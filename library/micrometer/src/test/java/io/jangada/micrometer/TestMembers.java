@@ -96,7 +96,7 @@ final class TestMembers implements AutoCloseable {
                                 LIMITS);
         AgentScheduler scheduler = System::nanoTime;
         Node<Bytes> node =
-                NodeRuntime.start(
+                new NodeRuntime<>(
                         Config.of(self, members, Settings.of(20, 200))
                                 .withRequestTimeout(Duration.ofSeconds(60).toNanos()),
                         storage,

@@ -158,7 +158,7 @@ final class MemberDirectoryCompatibilityTest {
         assertThat(recovery).isInstanceOf(RecoveryResult.Recovered.class);
         RecoveryResult.Recovered storage = (RecoveryResult.Recovered) recovery;
         AgentScheduler scheduler = System::nanoTime;
-        return NodeRuntime.start(
+        return new NodeRuntime<>(
                 Config.of(SELF, Members.of(SELF), Settings.of(20, 200)).withFlightRecorder(1 << 16),
                 storage,
                 BootGuard.open(storage, scheduler.newRandomSource(), scheduler),

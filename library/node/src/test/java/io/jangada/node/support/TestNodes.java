@@ -38,7 +38,7 @@ public final class TestNodes {
             Stop stop,
             Function<ServerId, String> names)
             throws IOException {
-        return NodeRuntime.start(
+        return new NodeRuntime<>(
                 config,
                 storage,
                 BootGuard.open(storage, scheduler.newRandomSource(), scheduler),

@@ -209,7 +209,7 @@ public final class MemberLifecycle<E extends Exception> implements Closeable {
 
         try {
             NodeRuntime<R> started =
-                    NodeRuntime.start(
+                    new NodeRuntime<>(
                             config,
                             storage(),
                             bootGuard(),

@@ -333,7 +333,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         }
     }
 
-    /** Heartbeats and progress reports concern only the protocol and the parts.monitor. */
+    /** Heartbeats and progress reports concern only the protocol and the monitor. */
     private void receiveControl(ServerId from, PeerMessage message) {
         if (message instanceof PeerMessage.Heartbeat) {
             parts.monitor.onControlMessage(from);
@@ -549,10 +549,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         return reviewer.behind || guard.isExcluded();
     }
 
-    /**
-     * Whether this member runs, has a leader, and neither lags, stalls nor parts.repairs. Any
-     * thread.
-     */
+    /** Whether this member runs, has a leader, and neither lags, stalls nor repairs. Any thread. */
     boolean isSound() {
         return reviewer.sound
                 && !stopped

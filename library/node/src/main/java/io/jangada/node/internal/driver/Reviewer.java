@@ -137,7 +137,7 @@ final class Reviewer {
         driver.step(new ProtocolInput.LearnersReviewed());
         parts.proposals.expireSessions(now);
         parts.snapshots.tick(now);
-        parts.commits.releaseCached(parts.followers.view().matchIndexMin());
+        parts.commits.releaseCached(parts.followers.matchIndexMin());
         if (parts.monitor.updateLag(now)
                 || parts.monitor.isCutOff()
                 || parts.repairs.state().stage().isPaused()) {

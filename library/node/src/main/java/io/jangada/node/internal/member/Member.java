@@ -49,7 +49,6 @@ import io.jangada.node.internal.lineage.ReadmissionPlan;
 import io.jangada.node.internal.observe.Instruments;
 import io.jangada.node.internal.observe.QueueDepths;
 import io.jangada.node.internal.observe.SessionObserver;
-import io.jangada.node.internal.progress.FollowerTracker;
 import io.jangada.node.internal.queue.DriverInbox;
 import io.jangada.node.internal.queue.DriverLog;
 import io.jangada.node.internal.queue.MessageSender;
@@ -80,7 +79,6 @@ import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
-import io.jangada.raft.internal.PeerStatus;
 
 import org.jspecify.annotations.Nullable;
 
@@ -530,24 +528,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
 
     @Override
     public List<FollowerStatus> followers() {
-        if (isStopped()) {
-            return List.of();
-        }
-        FollowerTracker.View view = driver.parts.followers.view();
-        return view.peers().stream().map(peer -> describe(peer, view)).toList();
-    }
-
-    private static FollowerStatus describe(
-            FollowerTracker.Follower follower, FollowerTracker.View view) {
-        PeerStatus peer = follower.log();
-        return new FollowerStatus(
-                peer.peer(),
-                peer.matchIndex(),
-                view.lastLogIndex() - peer.matchIndex(),
-                peer.heard(),
-                view.members().isVoter(peer.peer()),
-                follower.appliedIndex(),
-                view.commitIndex());
+        return isStopped() ? List.of() : driver.parts.followers.followers();
     }
 
     @Override

@@ -79,9 +79,6 @@ public final class NodeRuntime<R> extends Member<R> {
     private static final String HAND_OVER_FAILURE =
             "leadership transfer before shutdown %s; the remaining members will elect a leader";
 
-    private final Config config;
-
-    private final Transport transport;
     private final AgentRunner threads;
     private final System.Logger logger;
     private final AsyncLogger log;
@@ -93,8 +90,12 @@ public final class NodeRuntime<R> extends Member<R> {
 
     private volatile boolean closeTimedOut;
 
-    /** Starts the threads, but not the transport. */
-    private NodeRuntime(
+    /**
+     * Starts a member, which takes ownership of {@code storage} and {@code transport}.
+     *
+     * @param names returns a member's name for the log, or an empty string if it has none
+     */
+    public NodeRuntime(
             Config config,
             RecoveryResult.Recovered storage,
             BootGuard guard,
@@ -104,6 +105,8 @@ public final class NodeRuntime<R> extends Member<R> {
             Stop stop,
             Function<ServerId, String> names,
             VersionSupport versions) {
+        requireImplemented(versions);
+        TimerApplier.requireUsable(machine);
         WakeSignal logSignal = new WakeSignal();
         System.Logger logger = scheduler.logger(LOG);
         AsyncLogger log = new AsyncLogger(logger::log, logSignal);
@@ -129,8 +132,7 @@ public final class NodeRuntime<R> extends Member<R> {
                 new Instruments(Probes.NONE, events),
                 versions,
                 scheduler.budget());
-        this.config = config;
-        this.transport = transport;
+
         this.logger = logger;
         this.log = log;
         context.log().setWriter(log);
@@ -167,6 +169,12 @@ public final class NodeRuntime<R> extends Member<R> {
         this.watchdogThread = scheduler.newRunner(config.self().toString(), this::fail, null);
         watchdogThread.start(
                 "watchdog", Agent.of(this::watch, watchdog::patience), watchdogSignal, idleNanos);
+        try {
+            transport.start(receiver());
+        } catch (RuntimeException failure) {
+            close();
+            throw failure;
+        }
     }
 
     /**
@@ -291,7 +299,7 @@ public final class NodeRuntime<R> extends Member<R> {
             storage.wal().close();
             throw failure;
         }
-        return start(
+        return new NodeRuntime<>(
                 config,
                 storage,
                 guard,
@@ -301,36 +309,6 @@ public final class NodeRuntime<R> extends Member<R> {
                 stop,
                 ignored -> "",
                 versions);
-    }
-
-    /**
-     * Starts a member, which takes ownership of {@code storage} and {@code transport}.
-     *
-     * @param names returns a member's name for the log, or an empty string if it has none
-     */
-    public static <R> NodeRuntime<R> start(
-            Config config,
-            RecoveryResult.Recovered storage,
-            BootGuard guard,
-            StateMachine<R> machine,
-            Transport transport,
-            AgentScheduler scheduler,
-            Stop stop,
-            Function<ServerId, String> names,
-            VersionSupport versions) {
-        requireImplemented(versions);
-        TimerApplier.requireUsable(machine);
-        NodeRuntime<R> node =
-                new NodeRuntime<>(
-                        config, storage, guard, machine, transport, scheduler, stop, names,
-                        versions);
-        try {
-            transport.start(node.receiver());
-        } catch (RuntimeException failure) {
-            node.close();
-            throw failure;
-        }
-        return node;
     }
 
     /** Only the simulator runs members that imitate another release. */
@@ -400,7 +378,7 @@ public final class NodeRuntime<R> extends Member<R> {
 
     @Override
     public void stop(Duration closeTimeout) {
-        switch (HandOver.attempt(this, config.core().electionTimeoutMin())) {
+        switch (HandOver.attempt(this, context.electionTimeoutNanos())) {
             case NOT_NEEDED, TRANSFERRED -> {}
             case FAILED -> logger.log(Level.INFO, HAND_OVER_FAILURE.formatted("failed"));
             case TIMED_OUT -> logger.log(Level.INFO, HAND_OVER_FAILURE.formatted("timed out"));
@@ -442,7 +420,7 @@ public final class NodeRuntime<R> extends Member<R> {
             return;
         }
         Thread caller = Thread.currentThread();
-        FutureTask<Boolean> transportClosing = new FutureTask<>(transport::close, true);
+        FutureTask<Boolean> transportClosing = new FutureTask<>(context.transport()::close, true);
         if (threads.isInTurn()) {
             transportClosing.run(); // On another thread, the transport would wait for this loop.
         }
@@ -452,7 +430,10 @@ public final class NodeRuntime<R> extends Member<R> {
             TimeoutException stuck = threads.describeStuck();
             String message =
                     "member %s did not close within %d ms: %s; its directory stays locked until that thread returns"
-                            .formatted(config.self(), timeout.toMillis(), stuck.getMessage());
+                            .formatted(
+                                    context.config().self(),
+                                    timeout.toMillis(),
+                                    stuck.getMessage());
             throw new UncheckedIOException(message, new IOException(stuck));
         }
         if (closed.isCompletedExceptionally()) {

@@ -1,5 +1,6 @@
 package io.jangada.node.internal.progress;
 
+import io.jangada.node.FollowerStatus;
 import io.jangada.node.internal.protocol.Protocol;
 import io.jangada.raft.Members;
 import io.jangada.raft.Standing;
@@ -14,52 +15,44 @@ import java.util.List;
  * every commit, so it makes one for each tick, and one whenever the term or the members change.
  */
 public final class FollowerTracker {
-    /** The core's state at one moment. There are no peers unless this member leads. */
-    public record View(
-            long term, long lastLogIndex, long commitIndex, Members members, List<Follower> peers) {
-        static final View NONE = new View(0, 0, 0, Members.NONE, List.of());
-
-        /** The last index that all followers have, or {@link Long#MAX_VALUE} if there are none. */
-        public long matchIndexMin() {
-            long index = Long.MAX_VALUE;
-            for (Follower peer : peers) {
-                index = Math.min(index, peer.log().matchIndex());
-            }
-            return index;
-        }
-    }
-
-    /** {@code appliedIndex} is -1 if the follower has reported none. */
-    public record Follower(PeerStatus log, long appliedIndex) {}
-
-    private volatile View view = View.NONE;
+    private long term;
+    private Members members = Members.NONE;
+    private volatile List<FollowerStatus> followers = List.of();
 
     /** Called at each review of the driver. */
     public void update(Protocol protocol, Status status, boolean ticked) {
         Raft raft = protocol.core();
-        View last = view;
         if (status.role() != Standing.LEADER) {
-            if (last.term() != 0) {
-                view = View.NONE;
-            }
-        } else if (ticked
-                || last.term() != status.currentTerm()
-                || !last.members().equals(raft.members())) {
-            view =
-                    new View(
-                            status.currentTerm(),
-                            status.lastLogIndex(),
-                            status.commitIndex(),
-                            raft.members(),
-                            raft.peers().stream()
-                                    .map(peer ->
-                                            new Follower(peer, protocol.reportedIndex(peer.peer())))
-                                    .toList());
+            followers = List.of();
+        } else if (ticked || term != status.currentTerm() || !members.equals(raft.members())) {
+            term = status.currentTerm();
+            members = raft.members();
+            followers =
+                    raft.peers().stream().map(peer -> describe(peer, protocol, status)).toList();
         }
     }
 
-    /** Any thread. */
-    public View view() {
-        return view;
+    private FollowerStatus describe(PeerStatus peer, Protocol protocol, Status status) {
+        return new FollowerStatus(
+                peer.peer(),
+                peer.matchIndex(),
+                status.lastLogIndex() - peer.matchIndex(),
+                peer.heard(),
+                members.isVoter(peer.peer()),
+                protocol.reportedIndex(peer.peer()),
+                status.commitIndex());
+    }
+
+    /** Empty unless this member leads. Any thread. */
+    public List<FollowerStatus> followers() {
+        return followers;
+    }
+
+    /** The last index that all followers have, or {@link Long#MAX_VALUE} if there are none. */
+    public long matchIndexMin() {
+        return followers.stream()
+                .mapToLong(FollowerStatus::matchIndex)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 }

@@ -13,7 +13,9 @@ import java.util.TreeSet;
 
 /** The search for an intact copy of one entry: what each peer has said about it so far. */
 final class RepairAttempt {
+    /** Not final, or the model checker would take it for a setting. */
     DamagedEntry entry;
+
     private final TreeMap<ServerId, Response> responses = new TreeMap<>();
 
     private record Response(Availability availability, long durableTerm) {}
