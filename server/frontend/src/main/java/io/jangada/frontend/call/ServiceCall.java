@@ -172,7 +172,7 @@ public abstract class ServiceCall extends CallContext
             exchange.allowPauses();
         }
         try {
-            method.checks.accept(this);
+            method.checks().accept(this);
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
         }
@@ -201,12 +201,12 @@ public abstract class ServiceCall extends CallContext
      * @param prefixBytes what precedes the message in {@code body}, whose index does not move
      */
     protected final boolean tryServeUnparsed(ByteBuf body, int prefixBytes) {
-        if (method.wireHandler == null || !admitted || isClosed()) {
+        if (method.wireHandler() == null || !admitted || isClosed()) {
             return false;
         }
         int start = body.readerIndex();
         try {
-            started = method.wireHandler.tryServe(this, body.skipBytes(prefixBytes));
+            started = method.wireHandler().tryServe(this, body.skipBytes(prefixBytes));
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
         }
@@ -376,7 +376,7 @@ public abstract class ServiceCall extends CallContext
         }
         started = true;
         enter(Phase.APPLY);
-        run(() -> requests = method.handler.start(request, this));
+        run(() -> requests = method.handler().start(request, this));
         if (!method.hasSingleResponse()) {
             onReady();
         }

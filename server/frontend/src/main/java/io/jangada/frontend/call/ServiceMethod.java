@@ -1,5 +1,6 @@
 package io.jangada.frontend.call;
 
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
@@ -13,10 +14,16 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A method of the API: its descriptor, the checks of its calls, and its service. Immutable. */
-public final class ServiceMethod {
+/** A method of the API: its descriptor, the checks of its calls, and its service. */
+public record ServiceMethod(
+        MethodDescriptor<?, ?> descriptor,
+        boolean hasSingleRequest,
+        boolean hasSingleResponse,
+        Consumer<ServiceCall> checks,
+        Handler handler,
+        @Nullable WireHandler wireHandler) {
     /** Starts a service, which returns the observer of its requests if it takes a stream. */
-    interface Handler {
+    public interface Handler {
         @Nullable StreamObserver<Object> start(
                 @Nullable Object request, StreamObserver<Object> out);
     }
@@ -33,28 +40,18 @@ public final class ServiceMethod {
         boolean tryServe(ServiceCall call, ByteBuf message);
     }
 
-    private final MethodDescriptor<?, ?> descriptor;
-    private final Message requestPrototype;
-    private final boolean singleRequest;
-    private final boolean singleResponse;
-    final Consumer<ServiceCall> checks;
-    final Handler handler;
-    final @Nullable WireHandler wireHandler;
-
     private ServiceMethod(
             MethodDescriptor<?, ?> descriptor,
             Consumer<ServiceCall> checks,
             Handler handler,
             @Nullable WireHandler wireHandler) {
-        var marshaller =
-                (MethodDescriptor.PrototypeMarshaller<?>) descriptor.getRequestMarshaller();
-        this.descriptor = descriptor;
-        this.requestPrototype = (Message) Objects.requireNonNull(marshaller.getMessagePrototype());
-        this.singleRequest = descriptor.getType().clientSendsOneMessage();
-        this.singleResponse = descriptor.getType().serverSendsOneMessage();
-        this.checks = checks;
-        this.handler = handler;
-        this.wireHandler = wireHandler;
+        this(
+                descriptor,
+                descriptor.getType().clientSendsOneMessage(),
+                descriptor.getType().serverSendsOneMessage(),
+                checks,
+                handler,
+                wireHandler);
     }
 
     /** Returns a method that takes one request. Its service may throw the call's status. */
@@ -97,10 +94,6 @@ public final class ServiceMethod {
         return new ServiceMethod(descriptor, checks, handler, first);
     }
 
-    public MethodDescriptor<?, ?> descriptor() {
-        return descriptor;
-    }
-
     /** Returns a name such as {@code etcdserverpb.KV/Put}. */
     public String name() {
         return descriptor.getFullMethodName();
@@ -108,14 +101,7 @@ public final class ServiceMethod {
 
     /** Returns an empty request. */
     public Message requestPrototype() {
-        return requestPrototype;
-    }
-
-    public boolean hasSingleRequest() {
-        return singleRequest;
-    }
-
-    public boolean hasSingleResponse() {
-        return singleResponse;
+        var marshaller = (PrototypeMarshaller<?>) descriptor.getRequestMarshaller();
+        return (Message) Objects.requireNonNull(marshaller.getMessagePrototype());
     }
 }

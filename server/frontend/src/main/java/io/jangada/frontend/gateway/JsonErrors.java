@@ -19,7 +19,7 @@ final class JsonErrors {
     /** Returns the error as the body of a unary response. */
     static String body(Status status) {
         JsonObject body = common(status);
-        body.addProperty("error", message(status));
+        body.add("error", body.get("message"));
         return body.toString();
     }
 
@@ -34,16 +34,12 @@ final class JsonErrors {
     }
 
     private static JsonObject common(Status status) {
+        String text = Objects.requireNonNullElse(status.getDescription(), status.getCode().name());
         JsonObject common = new JsonObject();
-        common.addProperty("message", message(status));
+        common.addProperty("message", ResponseErrors.abbreviate(text));
         common.addProperty("code", status.getCode().value());
         common.add("details", new JsonArray());
         return common;
-    }
-
-    private static String message(Status status) {
-        return ResponseErrors.abbreviate(
-                Objects.requireNonNullElse(status.getDescription(), status.getCode().name()));
     }
 
     static HttpResponseStatus httpStatus(Status status) {

@@ -36,17 +36,13 @@ final class ClientConnection {
     }
 
     final Channel channel;
-    private final HttpHandler handler;
-    final Executor blockingExecutor;
+    final HttpServer server;
     final InetAddress address;
     final ClientMemory memory;
     final StallMonitor stalls;
-    final ConnectionTable table;
     final ConnectionTable.Entry entry;
     final ConnectionMeter meter;
-    final RefusalListener refusals;
     final YoungExchanges youngExchanges;
-    final Http2Settings http2Settings;
 
     /** Whether it does without the state that only saves time: a header table and a TLS ticket. */
     final boolean compact;
@@ -60,23 +56,15 @@ final class ClientConnection {
     private long writes;
     private long refusedBytes;
 
-    ClientConnection(
-            Channel channel,
-            HttpHandler handler,
-            Executor blockingExecutor,
-            HttpServer server,
-            ConnectionTable table) {
-        this.table = table;
+    ClientConnection(Channel channel, HttpServer server) {
+        ConnectionTable table = server.table;
+        this.server = server;
         this.compact = table.exceedsGuarantee();
-        this.http2Settings = compact ? server.compactHttp2Settings : server.http2Settings;
-        this.refusals = server.refusals;
         this.youngExchanges =
                 server.youngExchanges.computeIfAbsent(channel.eventLoop(), YoungExchanges::new);
         this.memory = table.account.newClient();
         this.stalls = new StallMonitor(channel.eventLoop(), memory);
         this.channel = channel;
-        this.handler = handler;
-        this.blockingExecutor = blockingExecutor;
         this.address = addressOf(channel);
         CallSlot owner = new CallSlot(memory, channel.eventLoop());
         this.entry =
@@ -105,8 +93,7 @@ final class ClientConnection {
     /** See {@link RefusalListener#onRejected}. */
     void reportRejection(String reason) {
         SslHandler secured = tls;
-
-        refusals.onRejected(
+        server.refusals.onRejected(
                 address,
                 secured != null && secured.handshakeFuture().isSuccess()
                         ? secured.engine().getSession()
@@ -120,14 +107,14 @@ final class ClientConnection {
         if (!meter.tryGrow(SessionTickets.heapBytes(engine, chain)) || chain.isEmpty()) {
             return;
         }
-        if (!table.certificates.add(chain)) {
+        if (!server.table.certificates.add(chain)) {
             channel.eventLoop().execute(this::evict);
         }
-        ChannelFuture _ = channel.closeFuture().addListener(_ -> table.certificates.remove(chain));
+        ChannelFuture _ = channel.closeFuture().addListener(_ -> server.table.certificates.remove(chain));
     }
 
     void handle(HttpExchange exchange) {
-        handler.handle(exchange);
+        server.handler.handle(exchange);
     }
 
     /** Refuses a call and counts its heap, because it has no reservation. */
@@ -136,7 +123,7 @@ final class ClientConnection {
                 CallMemory.CALL_BYTES - CallMemory.INCLUDED_BYTES + exchange.headers().heapBytes();
         refusedBytes += bytes;
         exchange.whenEnded(() -> refusedBytes -= bytes);
-        handler.refuse(exchange);
+        server.handler.refuse(exchange);
     }
 
     /** Returns the heap of the refused calls whose responses are unsent. */

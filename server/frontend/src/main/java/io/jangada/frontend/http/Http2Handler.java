@@ -59,7 +59,6 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private final MeteredHeadersDecoder headersDecoder;
     private final ClientConnection client;
     private final Http2Connection.PropertyKey exchangeKey;
-    private final ConnectionSteering steering;
     private final Http2FrameScanner frames;
     private final FloodGuard floodGuard;
     private final PingAcknowledger pings;
@@ -72,11 +71,10 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private boolean dismissalScheduled;
     private long receivedBytes;
 
-    private Http2Handler(Http2Codec codec, ClientConnection client, ConnectionSteering steering) {
-        super(codec.decoder, codec.encoder, client.http2Settings);
+    private Http2Handler(Http2Codec codec, ClientConnection client, Http2Settings first) {
+        super(codec.decoder, codec.encoder, first);
         this.batcher = codec.batcher;
         this.headersDecoder = codec.headers;
-        this.steering = steering;
         this.client = client;
         this.slicer = client.slicer();
         this.readGate = new ReadGate(client.meter);
@@ -91,9 +89,12 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     }
 
     /** Returns the handlers of a new connection, in the order of the pipeline. */
-    static List<ChannelHandler> newHandlers(ClientConnection client, HttpServer.Settings settings) {
+    static List<ChannelHandler> newHandlers(ClientConnection client) {
+        HttpServer server = client.server;
+        HttpServer.Settings settings = server.settings;
+        Http2Settings first = client.compact ? server.compactHttp2Settings : server.http2Settings;
         Http2Codec codec = Http2Codec.forClientPort(settings.streamsMax());
-        Http2Handler http2 = new Http2Handler(codec, client, settings.steering());
+        Http2Handler http2 = new Http2Handler(codec, client, first);
         long idleMillis = settings.keepaliveInterval().toMillis();
         return idleMillis == 0
                 ? List.of(http2.batcher, http2)
@@ -152,7 +153,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         if (data.isReadable() && !floodGuard.admit(context.executor().ticker().nanoTime())) {
             data.release();
             client.reportRejection("too many control frames or aborted calls");
-            sendLastGoAway(context, Http2Error.ENHANCE_YOUR_CALM);
+            sendLastGoAway(Http2Error.ENHANCE_YOUR_CALM);
             client.closeNow();
             return;
         }
@@ -215,9 +216,10 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
         ChannelFuture _ = resetStream(context(), streamId, error.code(), context().newPromise());
     }
 
-    private void sendLastGoAway(ChannelHandlerContext context, Http2Error reason) {
-        writeGoAway(context, connection().remote().lastStreamCreated(), reason);
-        context.flush();
+    /** Flushes at once, because the socket closes next. */
+    private void sendLastGoAway(Http2Error reason) {
+        sendGoAway(connection().remote().lastStreamCreated(), reason);
+        context().flush();
     }
 
     @Override
@@ -234,8 +236,8 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         switch (event) {
-            case ClientConnection.Event.DRAIN -> drain(context, ClientConnection.DRAIN_MILLIS);
-            case ClientConnection.Event.EVICT -> sendLastGoAway(context, Http2Error.NO_ERROR);
+            case ClientConnection.Event.DRAIN -> drain(ClientConnection.DRAIN_MILLIS);
+            case ClientConnection.Event.EVICT -> sendLastGoAway(Http2Error.NO_ERROR);
             case IdleStateEvent idle when idle.isFirst() -> {
                 ChannelFuture _ = encoder().writePing(context, false, 0, context.newPromise());
                 client.scheduleFlush();
@@ -249,15 +251,15 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
      * Shuts down in two steps, as in RFC 9113, section 6.8. The first GOAWAY still admits every
      * request that the client sent before it received that frame.
      */
-    private void drain(ChannelHandlerContext context, long millis) {
+    private void drain(long millis) {
         if (!connection().goAwaySent()) {
-            sendGoAway(context, Integer.MAX_VALUE);
+            sendGoAway(Integer.MAX_VALUE, Http2Error.NO_ERROR);
         }
         Runnable close =
                 () -> {
-                    if (context.channel().isActive()) {
-                        sendGoAway(context, connection().remote().lastStreamCreated());
-                        ChannelFuture _ = context.channel().close(); // waits for the streams
+                    if (client.channel.isActive()) {
+                        sendGoAway(connection().remote().lastStreamCreated(), Http2Error.NO_ERROR);
+                        ChannelFuture _ = client.channel.close(); // waits for the streams
                     }
                 };
         client.runAfter(millis, close);
@@ -274,24 +276,21 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
             return;
         }
         if (how == Dismissal.FAILING_RECONNECT) {
-            steering.failNextConnection(client.address, System.nanoTime());
+            client.server.settings.steering().failNextConnection(client.address, System.nanoTime());
         }
         gracefulShutdownTimeoutMillis(-1); // A backup or a watch on this connection goes on.
-        drain(context(), DISMISS_MILLIS);
+        drain(DISMISS_MILLIS);
     }
 
     boolean hasJustBecomeReady() {
         return System.nanoTime() - settingsAckNanos < JUST_READY_NANOS;
     }
 
-    private void sendGoAway(ChannelHandlerContext context, int lastStreamId) {
-        writeGoAway(context, lastStreamId, Http2Error.NO_ERROR);
-        client.scheduleFlush();
-    }
-
-    private void writeGoAway(ChannelHandlerContext context, int lastId, Http2Error reason) {
+    private void sendGoAway(int lastId, Http2Error reason) {
+        ChannelHandlerContext context = context();
         ChannelFuture _ =
                 goAway(context, lastId, reason.code(), Unpooled.EMPTY_BUFFER, context.newPromise());
+        client.scheduleFlush();
     }
 
     /** Frames that were in flight when their stream closed are normal, and need no reset. */

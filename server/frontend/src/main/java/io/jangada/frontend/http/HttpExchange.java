@@ -158,7 +158,7 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     }
 
     public final Executor blockingExecutor() {
-        return connection.blockingExecutor;
+        return connection.server.blockingExecutor;
     }
 
     public final ByteBufAllocator allocator() {
@@ -261,7 +261,7 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
             return;
         }
         if (call == null) {
-            connection.refusals.onResponse(this, response);
+            connection.server.refusals.onResponse(this, response);
         }
         Http2Headers extra = extraResponseHeaders;
         extraResponseHeaders = null;

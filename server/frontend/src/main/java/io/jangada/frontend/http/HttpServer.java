@@ -68,12 +68,12 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private final Settings settings;
+    final Settings settings;
     private final AcceptThrottle throttle;
-    private final ConnectionTable table;
-    private final HttpHandler handler;
+    final ConnectionTable table;
+    final HttpHandler handler;
     final RefusalListener refusals;
-    private final Executor blockingExecutor;
+    final Executor blockingExecutor;
     private final List<Channel> listeners = new CopyOnWriteArrayList<>();
     private final List<InetSocketAddress> addresses = new CopyOnWriteArrayList<>();
     private final Set<Channel> connections = ConcurrentHashMap.newKeySet();
@@ -144,11 +144,11 @@ public final class HttpServer implements AutoCloseable {
             ConnectionLimits.enableKeepalive(tcp);
         }
         ClientConnection client =
-                new ClientConnection(connection, handler, blockingExecutor, this, table);
+                new ClientConnection(connection, this);
         connection.pipeline().addLast(client.meter);
         if (client.meter.tryGrow(ConnectionMeter.SOCKET_BYTES)) {
             ProtocolDetector detector =
-                    new ProtocolDetector(client, settings, port.plaintext(), port.tls());
+                    new ProtocolDetector(client, port.plaintext(), port.tls());
             connection.pipeline().addLast(detector, new ConnectionErrorHandler(client));
             client.meter.include(detector);
         } else {

@@ -38,7 +38,6 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private static final long DELAY_POLL_MILLIS = 25;
 
     private final ClientConnection connection;
-    private final HttpServer.Settings settings;
     private final boolean plaintext;
     private final @Nullable SslHandlerFactory tls;
     private @Nullable Future<?> timer;
@@ -46,11 +45,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     ProtocolDetector(
             ClientConnection connection,
-            HttpServer.Settings settings,
             boolean plaintext,
             @Nullable SslHandlerFactory tls) {
         this.connection = connection;
-        this.settings = settings;
         this.plaintext = plaintext;
         this.tls = tls;
     }
@@ -92,7 +89,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                             });
             replaceWith(
                     context,
-                    List.of(handler, new ProtocolDetector(connection, settings, true, null)));
+                    List.of(handler, new ProtocolDetector(connection, true, null)));
             if (connection.compact) {
                 // The handler gets the input, usually the whole hello, when this method returns.
                 context.executor().execute(() -> SessionTickets.withhold(handler.engine()));
@@ -107,12 +104,13 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     }
 
     private void onHttp2Preface(ChannelHandlerContext context, int receivedBytes) {
-        if (!settings.steering().isActive() || receivedBytes > DELAYED_BYTES_MAX) {
+        ConnectionSteering steering = connection.server.settings.steering();
+        if (!steering.isActive() || receivedBytes > DELAYED_BYTES_MAX) {
             startHttp2(context);
         } else if (!delayed) {
             delayed = true;
             cancelTimeout();
-            if (settings.steering().takeFailure(connection.address, System.nanoTime())) {
+            if (steering.takeFailure(connection.address, System.nanoTime())) {
                 connection.closeNow();
             } else {
                 delayHttp2(context, ConnectionSteering.DELAY_MILLIS);
@@ -125,7 +123,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         if (context.isRemoved() || !context.channel().isActive()) {
             return;
         }
-        ConnectionSteering steering = settings.steering();
+        ConnectionSteering steering = connection.server.settings.steering();
         if (delayMillis > 0 ? steering.isActive() : steering.isStarting()) {
             Runnable again = () -> delayHttp2(context, delayMillis - DELAY_POLL_MILLIS);
             connection.runAfter(DELAY_POLL_MILLIS, again);
@@ -137,7 +135,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private void startHttp2(ChannelHandlerContext context) {
         if (context.channel().isActive()
                 && connection.meter.tryAddProtocol(ConnectionMeter.HTTP2_BYTES)) {
-            replaceWith(context, Http2Handler.newHandlers(connection, settings));
+            replaceWith(context, Http2Handler.newHandlers(connection));
             boolean _ = connection.meter.decodeWaitingInput();
         }
     }
