@@ -49,7 +49,7 @@ public abstract class ServiceCall extends CallContext
 
     // A short call has neither.
     private @Nullable RequestReader<?> reader;
-    private @Nullable ResponseQueue responses;
+    private @Nullable ResponseWriter responses;
 
     /** How many requests the transport may deliver. */
     int demand;
@@ -129,9 +129,9 @@ public abstract class ServiceCall extends CallContext
         responses().close(status);
     }
 
-    private synchronized ResponseQueue responses() {
+    private synchronized ResponseWriter responses() {
         if (responses == null) {
-            responses = new ResponseQueue(this);
+            responses = new ResponseWriter(this);
         }
         return responses;
     }

@@ -1,9 +1,9 @@
 package io.jangada.frontend.call;
 
-import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import com.google.protobuf.Message;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.stub.StreamObserver;
 import io.netty.buffer.ByteBuf;
 

@@ -164,8 +164,7 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
     private boolean tryWriteShort(Object response) {
         int bytes = GRPC_PREFIX_BYTES + CallObserver.bytesOf(response);
         try {
-            return ((Http2Exchange) exchange)
-                    .tryWriteShortResponse(GrpcFormat.INSTANCE, response, bytes);
+            return stream().tryWriteShortResponse(GrpcFormat.INSTANCE, response, bytes);
         } catch (RuntimeException | OutOfMemoryError fault) {
             super.finish(null, logFailure(fault));
             return true;

@@ -7,7 +7,6 @@ import io.jangada.frontend.memory.MemoryKind;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.ssl.SslHandler;
 
 import org.jspecify.annotations.Nullable;
@@ -16,7 +15,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.cert.Certificate;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -110,7 +108,8 @@ final class ClientConnection {
         if (!server.table.certificates.add(chain)) {
             channel.eventLoop().execute(this::evict);
         }
-        ChannelFuture _ = channel.closeFuture().addListener(_ -> server.table.certificates.remove(chain));
+        ChannelFuture _ =
+                channel.closeFuture().addListener(_ -> server.table.certificates.remove(chain));
     }
 
     void handle(HttpExchange exchange) {

@@ -108,7 +108,8 @@ final class ConnectionMeter extends ChannelDuplexHandler {
      */
     boolean tryGrow(long bytes) {
         heapBytes += bytes;
-        connection.server.table.resize(connection.entry, Math.max(heapBytes, nativeBytes), bufferBytes);
+        connection.server.table.resize(
+                connection.entry, Math.max(heapBytes, nativeBytes), bufferBytes);
         return !connection.entry.isEvicted();
     }
 

@@ -143,12 +143,10 @@ public final class HttpServer implements AutoCloseable {
         if (connection instanceof SocketChannel tcp) {
             ConnectionLimits.enableKeepalive(tcp);
         }
-        ClientConnection client =
-                new ClientConnection(connection, this);
+        ClientConnection client = new ClientConnection(connection, this);
         connection.pipeline().addLast(client.meter);
         if (client.meter.tryGrow(ConnectionMeter.SOCKET_BYTES)) {
-            ProtocolDetector detector =
-                    new ProtocolDetector(client, port.plaintext(), port.tls());
+            ProtocolDetector detector = new ProtocolDetector(client, port.plaintext(), port.tls());
             connection.pipeline().addLast(detector, new ConnectionErrorHandler(client));
             client.meter.include(detector);
         } else {

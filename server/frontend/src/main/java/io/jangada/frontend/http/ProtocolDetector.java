@@ -44,9 +44,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     private boolean delayed;
 
     ProtocolDetector(
-            ClientConnection connection,
-            boolean plaintext,
-            @Nullable SslHandlerFactory tls) {
+            ClientConnection connection, boolean plaintext, @Nullable SslHandlerFactory tls) {
         this.connection = connection;
         this.plaintext = plaintext;
         this.tls = tls;
@@ -87,9 +85,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                                     connection.chargeSession(handler.engine());
                                 }
                             });
-            replaceWith(
-                    context,
-                    List.of(handler, new ProtocolDetector(connection, true, null)));
+            replaceWith(context, List.of(handler, new ProtocolDetector(connection, true, null)));
             if (connection.compact) {
                 // The handler gets the input, usually the whole hello, when this method returns.
                 context.executor().execute(() -> SessionTickets.withhold(handler.engine()));

@@ -17,7 +17,7 @@ import java.util.Queue;
  * response is an encoded {@link ByteBuf} or a {@link StreamedMessage}. The methods may be called on
  * any thread, and write on the call's event loop.
  */
-final class ResponseQueue {
+final class ResponseWriter {
     /** A stream is ready while less than this waits for the socket. */
     private static final int READY_BYTES = 512;
 
@@ -36,7 +36,7 @@ final class ResponseQueue {
     /** What follows the streamed message that is being written; null if there is none. */
     private @Nullable Queue<Runnable> afterStreamed;
 
-    ResponseQueue(ServiceCall call) {
+    ResponseWriter(ServiceCall call) {
         this.call = call;
     }
 
