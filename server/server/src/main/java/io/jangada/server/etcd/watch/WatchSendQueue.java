@@ -75,7 +75,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
     private final LongAdder pendingEvents;
     private final ArrayDeque<Entry> entries = new ArrayDeque<>(1);
 
-    /** The bytes of responses that were handed to the event loop and are not sent yet. */
+    /** The bytes of the staged and the queued responses. */
     private final AtomicLong bufferedBytes = new AtomicLong();
 
     private final AtomicInteger largeResponses = new AtomicInteger();
@@ -86,9 +86,8 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
     /** Owned by the event loop. */
     private long sentBytes;
 
-    // Owned by the watch thread.
+    /** Owned by the watch thread. */
     private List<Entry> staged = new ArrayList<>();
-    private long stagedBytes;
 
     /**
      * @param pendingEvents counts the events in all queues
@@ -113,7 +112,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
 
     /** Whether a response is worth encoding. None waits behind a large one, which takes long. */
     boolean hasRoom() {
-        return bufferedBytes.get() + stagedBytes < BUFFERED_BYTES_MAX
+        return bufferedBytes.get() < BUFFERED_BYTES_MAX
                 && largeResponses.get() == 0
                 && !turn.isBlocked();
     }
@@ -126,7 +125,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
         response.offered = true;
         int ownBytes = ENTRY_BYTES + (shared ? 0 : (int) heapBytes);
         boolean inBacklog = (shared || small) && backlog.tryAdd(ownBytes);
-        boolean empty = bufferedBytes.get() + stagedBytes == 0;
+        boolean empty = bufferedBytes.get() == 0;
         if (!inBacklog && !(small && empty && controls.tryAdd(ownBytes))) {
             if (shared) {
                 response.drop();
@@ -166,31 +165,18 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
         return true;
     }
 
-    boolean hasStaged() {
-        return !staged.isEmpty();
-    }
-
     private void stage(Entry entry) {
         staged.add(entry);
-        stagedBytes += entry.bytes();
+        bufferedBytes.addAndGet(entry.bytes());
+        pendingEvents.add(entry.response.events());
     }
 
     /** Returns the staged responses, each of which the event loop must add or release. */
     List<Entry> takeStaged() {
         List<Entry> taken = staged;
         staged = new ArrayList<>(taken.size());
-        bufferedBytes.addAndGet(stagedBytes);
-        stagedBytes = 0;
-        pendingEvents.add(countEvents(taken));
-        return taken;
-    }
 
-    private static int countEvents(List<Entry> responses) {
-        int events = 0;
-        for (Entry each : responses) {
-            events += each.response.events();
-        }
-        return events;
+        return taken;
     }
 
     // Called on the event loop.
@@ -203,18 +189,16 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
     /**
      * Adds a control response, even if there is no room; see {@link #isOverdrawn}.
      *
-     * @param second whether it follows the first entry, and passes the others
+     * @param first whether it passes the queued ones
      */
-    void addControl(WatchResponse response, boolean second) {
+    void addControl(WatchResponse response, boolean first) {
         EncodedWatchResponse encoded = EncodedWatchResponse.of(response);
         int bytes = ENTRY_BYTES + (int) encoded.heapBytes();
         Entry entry = new Entry(null, response.getWatchId(), encoded, null, bytes, false, null);
         bufferedBytes.addAndGet(entry.bytes());
         overdrawn = !controls.forceAdd(bytes);
-        if (second) {
-            Entry first = entries.remove();
+        if (first) {
             entries.addFirst(entry);
-            entries.addFirst(first);
         } else {
             entries.addLast(entry);
         }
@@ -278,6 +262,7 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
         long freed = 0;
         for (Entry each : responses) {
             bytes += each.bytes();
+            pendingEvents.add(-each.response.events());
             if (each.inBacklog) {
                 freed += each.ownBytes;
             } else {
@@ -293,7 +278,6 @@ final class WatchSendQueue implements CallMemory.SharedHoldings {
         }
         bufferedBytes.addAndGet(-bytes);
         backlog.subtract(freed);
-        pendingEvents.add(-countEvents(responses));
     }
 
     void clear() {

@@ -53,7 +53,7 @@ final class WatchSender {
         /** The queue may have room for paused watchers. */
         void onDrained();
 
-        /** Cancels the watcher of the first entry, with a response right after that. */
+        /** Cancels a watcher, with a response that passes the queued ones. */
         void onUnsendable(WatchSubscription watcher, long revision, String reason);
 
         /** Ends the stream, and with it this sender. */
@@ -237,10 +237,7 @@ final class WatchSender {
     /** Measures each message in steps, between which other calls get their turn, and streams it. */
     private void advanceLarge(WatchSubscription to, LargeWatchResponse response) {
         if (to.cancelled || (measured == null && response.isMeasured())) {
-            measured = null;
-            buffers.clear();
-            call.memory().response().clear();
-            queue.release(List.of(queue.remove()));
+            removeLarge();
         } else if (measured != null) {
             sendOrCancel(to, response, measured);
         } else if (reserveOrWait(buffers, CURSOR_BYTES)) {
@@ -257,11 +254,19 @@ final class WatchSender {
         }
     }
 
+    private void removeLarge() {
+        measured = null;
+        buffers.clear();
+        call.memory().response().clear();
+        queue.release(List.of(queue.remove()));
+    }
+
     private void sendOrCancel(WatchSubscription to, LargeWatchResponse response, Part part) {
         String obstacle = response.obstacle(part, call.memory().client().account());
         if (obstacle != null) {
-            owner.onUnsendable(to, response.revision(), obstacle);
             to.cancelled = true;
+            removeLarge();
+            owner.onUnsendable(to, response.revision(), obstacle);
         } else if (coverWriteOrWait(StreamedMessage.workingBytes(part.layout()))) {
             measured = null;
             Function<Throwable, Status> onFault =

@@ -448,13 +448,13 @@ final class WatchStream extends WatchingCall
             return pause(to);
         }
         EncodedWatchResponse whole = dispatcher.encode(events, revision, executor);
-        prepareFlush();
+        dispatcher.scheduleFlush(this);
         return queue.tryStage(to, whole) || pause(to);
     }
 
     /** Like {@link #offer}, for events that are read while they are sent. */
     boolean offerLarge(WatchSubscription to, LargeWatchResponse response) {
-        prepareFlush();
+        dispatcher.scheduleFlush(this);
         return queue.tryStageLarge(to, response) || pause(to);
     }
 
@@ -471,12 +471,6 @@ final class WatchStream extends WatchingCall
         return false;
     }
 
-    private void prepareFlush() {
-        if (!queue.hasStaged()) {
-            dispatcher.scheduleFlush(this);
-        }
-    }
-
     /**
      * Hands all offered responses to the event loop in one task, because waking it for each watcher
      * costs more than the response. Called on the watch thread.
@@ -484,10 +478,10 @@ final class WatchStream extends WatchingCall
      * @return the number of responses
      */
     int flushToEventLoop() {
-        if (!queue.hasStaged()) {
+        List<WatchSendQueue.Entry> responses = queue.takeStaged();
+        if (responses.isEmpty()) {
             return 0;
         }
-        List<WatchSendQueue.Entry> responses = queue.takeStaged();
         call.execute(() -> {
             enforcePermissions(); // Permissions are at least as recent as these events.
             enqueue(responses);
@@ -505,11 +499,6 @@ final class WatchStream extends WatchingCall
                 queue.release(List.of(each));
             }
         }
-    }
-
-    /** Any thread. */
-    void noteUnreadable(UnreadableWatches.Id watch) {
-        dispatcher.unreadable.onFailure(watch, System.nanoTime());
     }
 
     /** Cancels a watcher whose next revision has been compacted. */

@@ -119,7 +119,8 @@ final class WatchSubscription implements Watcher.Listener {
         return true;
     }
 
+    /** Any thread. */
     void noteUnreadable() {
-        stream.noteUnreadable(identity);
+        stream.dispatcher.unreadable.onFailure(identity, System.nanoTime());
     }
 }
