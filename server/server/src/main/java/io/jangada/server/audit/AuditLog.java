@@ -11,8 +11,6 @@ import io.jangada.server.config.AuditConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.metrics.PrometheusWriter;
 
-import org.jspecify.annotations.Nullable;
-
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +55,6 @@ public final class AuditLog implements AutoCloseable {
     private final AtomicLong writtenLines = new AtomicLong();
 
     // Owned by the writer.
-    private byte @Nullable [] marker;
     private long nextMarkerNanos = System.nanoTime();
 
     private AuditLog(AuditOutput output, boolean includesReads, MemoryAccount account) {
@@ -118,7 +115,7 @@ public final class AuditLog implements AutoCloseable {
     private void run() {
         try (output) {
             // The calls are counted first, so that no line can arrive after the last check.
-            while (!(closing && openCalls.isEmpty() && isDrained())) {
+            while (!(closing && openCalls.isEmpty() && queue.isDrained())) {
                 if (!tryWrite()) {
                     if (closing) {
                         return;
@@ -136,20 +133,20 @@ public final class AuditLog implements AutoCloseable {
     private void awaitLines() {
         LockSupport.parkNanos(LINGER_NANOS);
         idle = true;
-        if (isDrained() && !closing) {
+        if (queue.isDrained() && !closing) {
             LockSupport.park();
         }
         idle = false;
     }
 
-    private boolean isDrained() {
-        return queue.isDrained() && marker == null;
-    }
-
     private boolean tryWrite() {
         try {
             boolean wrote = writeBatch();
-            wrote |= writeMarker();
+            // Only while writing succeeds, so that markers cannot pile up in the queue.
+            if (closing || System.nanoTime() - nextMarkerNanos >= 0) {
+                queue.markLosses();
+                nextMarkerNanos = System.nanoTime() + MARKER_INTERVAL_NANOS;
+            }
             if (failing && wrote) {
                 failing = false;
                 LOG.log(System.Logger.Level.INFO, "the audit log is written again");
@@ -175,23 +172,6 @@ public final class AuditLog implements AutoCloseable {
         output.append(Bytes.concat(batch.toArray(byte[][]::new)));
         queue.remove(batch.size());
         writtenLines.addAndGet(batch.size());
-        return true;
-    }
-
-    /**
-     * A marker that could not be written is kept, so the counts of all markers add up to the
-     * metric.
-     */
-    private boolean writeMarker() throws IOException {
-        if (marker == null && (closing || System.nanoTime() - nextMarkerNanos >= 0)) {
-            marker = queue.takeLossMarker();
-        }
-        if (marker == null) {
-            return false;
-        }
-        output.append(marker);
-        marker = null;
-        nextMarkerNanos = System.nanoTime() + MARKER_INTERVAL_NANOS;
         return true;
     }
 

@@ -95,6 +95,10 @@ final class AuditQueue {
             refusalsPaidNanos =
                     now + Math.max(0, refusalsPaidNanos - now) + refusalNanos(line.length);
         }
+        add(lane, line);
+    }
+
+    private void add(Lane lane, byte[] line) {
         lines.add(new Line(lane, line));
         charge(lane, (long) line.length + LINE_OVERHEAD_BYTES);
     }
@@ -142,10 +146,12 @@ final class AuditQueue {
         }
     }
 
-    /** Returns the line for the losses since the last such line, or null if there are none. */
-    synchronized byte @Nullable [] takeLossMarker() {
+    /**
+     * Queues a line for the losses since the last such line, if there are any, whatever the room.
+     */
+    synchronized void markLosses() {
         if (firstUnmarkedLoss == null) {
-            return null;
+            return;
         }
         AuditLine marker = new AuditLine("lost").add("since", firstUnmarkedLoss);
         for (Lane lane : Lane.values()) {
@@ -154,7 +160,7 @@ final class AuditQueue {
             each.markedLost = each.lost;
         }
         firstUnmarkedLoss = null;
-        return marker.encode();
+        add(Lane.CHANGES, marker.encode());
     }
 
     synchronized int size() {

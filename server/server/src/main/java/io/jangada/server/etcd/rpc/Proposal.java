@@ -466,10 +466,12 @@ public abstract class Proposal implements ProposalCompletion<Result>, Runnable {
     private void reportRefusal(Refusal refusal) {
         if (session == null) {
             fail(EtcdError.of(refusal));
-        } else if (refusal == Refusal.NO_SPACE && shortage != null) {
-            onError(shortage.asRuntimeException(SessionRequest.recordedTrailers()));
         } else {
-            onError(SessionErrors.recorded(refusal));
+            var status =
+                    refusal == Refusal.NO_SPACE && shortage != null
+                            ? shortage
+                            : EtcdError.of(refusal).status();
+            onError(status.asRuntimeException(SessionRequest.recordedTrailers()));
         }
     }
 

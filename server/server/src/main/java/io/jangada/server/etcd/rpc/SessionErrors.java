@@ -3,7 +3,6 @@ package io.jangada.server.etcd.rpc;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.SessionMetadata.Failure;
-import io.jangada.kv.Refusal;
 import io.jangada.node.session.SessionError;
 import io.jangada.server.etcd.state.EtcdError;
 
@@ -31,11 +30,6 @@ public final class SessionErrors {
                 .withDescription(
                         "jangada: the request has run, but this member has lost its outcome")
                 .asRuntimeException();
-    }
-
-    /** Returns etcd's error for a refusal that the session has recorded as a request's outcome. */
-    static StatusRuntimeException recorded(Refusal refusal) {
-        return EtcdError.of(refusal).status().asRuntimeException(SessionRequest.recordedTrailers());
     }
 
     /** Returns an error that leaves no trace in the session. Clients retry it by its last words. */

@@ -4,6 +4,8 @@ import static io.jangada.frontend.call.RequestHeaders.FIRST_INCOMPLETE;
 import static io.jangada.frontend.call.RequestHeaders.SEQUENCE;
 import static io.jangada.frontend.call.RequestHeaders.SESSION;
 
+import com.google.common.primitives.Longs;
+
 import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.SessionMetadata.Failure;
 import io.jangada.frontend.call.RequestHeaders;
@@ -63,14 +65,8 @@ public final class SessionHeaderParser {
     }
 
     private static long positive(HeaderList metadata, AsciiString key) {
-        String text = single(metadata, key);
-        long number;
-        try {
-            number = text.startsWith("+") ? 0 : Long.parseLong(text);
-        } catch (NumberFormatException _) {
-            number = 0;
-        }
-        if (number < 1) {
+        Long number = Longs.tryParse(single(metadata, key));
+        if (number == null || number < 1) {
             throw malformed(key + " must be a decimal number from 1 to " + Long.MAX_VALUE);
         }
         return number;
