@@ -7,11 +7,6 @@ public final class MemberBudget {
     /** For a member that shares nothing, and so has only the limits of its own settings. */
     public static final MemberBudget UNSHARED = new MemberBudget(null);
 
-    /** A port that carries a budget through a public signature, which cannot name one. */
-    public interface Carrier {
-        MemberBudget budget();
-    }
-
     /** The commands of pending proposals. */
     public final MemoryShare proposals;
 

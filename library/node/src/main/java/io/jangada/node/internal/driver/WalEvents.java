@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** Forwards the WAL's callbacks to the driver's inbox. */
 public record WalEvents(
         DriverInbox inbox, LatencyReporter latencies, Consumer<Lane> wakeDisk, MemberBudget budget)
-        implements WalListener, MemberBudget.Carrier {
+        implements WalListener {
     @Override
     public void persisted(long write) {
         inbox.report(new DriverInbox.EntriesPersisted(write));

@@ -41,9 +41,7 @@ public record WalContext(
     }
 
     public MemberBudget budget() {
-        return listener instanceof MemberBudget.Carrier carrier
-                ? carrier.budget()
-                : MemberBudget.UNSHARED;
+        return listener.budget();
     }
 
     public boolean hasFailed() {

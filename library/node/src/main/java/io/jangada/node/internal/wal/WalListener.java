@@ -1,5 +1,6 @@
 package io.jangada.node.internal.wal;
 
+import io.jangada.node.internal.budget.MemberBudget;
 import io.jangada.raft.internal.HardState;
 
 /** Receives the WAL's notifications. Called on the lanes' threads; must not block. */
@@ -36,4 +37,9 @@ public interface WalListener {
      * the Raft thread.
      */
     default void due(Lane lane) {}
+
+    /** What the member shares with others on its host. */
+    default MemberBudget budget() {
+        return MemberBudget.UNSHARED;
+    }
 }

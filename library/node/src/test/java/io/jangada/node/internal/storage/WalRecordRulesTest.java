@@ -541,7 +541,7 @@ final class WalRecordRulesTest {
         assertThat(wal.agent(Lane.PREPARE).patience(Long.MAX_VALUE)).isGreaterThan(60_000_000_000L);
     }
 
-    private static final class HostedListener implements WalListener, MemberBudget.Carrier {
+    private static final class HostedListener implements WalListener {
         private final MemberBudget budget = new MemberBudget(new HostBudget(1 << 22, 1, 1));
 
         @Override
