@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.BiConsumer;
 
 /**
@@ -20,7 +19,7 @@ public final class Scheduler implements AgentScheduler, AutoCloseable {
     private final Placement placement;
     private final @Nullable HostBudget budget;
     private final ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
-    private final ScheduledThreadPoolExecutor timers;
+    private final ScheduledExecutorService timers;
     private final Map<Pool, WorkerPool> pools = new ConcurrentHashMap<>();
     private final Map<ScheduledExecutorService, EventLoopQueue> loops = new ConcurrentHashMap<>();
 
@@ -82,8 +81,13 @@ public final class Scheduler implements AgentScheduler, AutoCloseable {
     }
 
     private WorkerPool workersOf(Pool pool) {
-        timers.prestartCoreThread(); // When a worker is stuck, no thread may be left for it.
-        return pools.computeIfAbsent(pool, _ -> new WorkerPool(pool, timers, classLoader));
+        return pools.computeIfAbsent(
+                pool,
+                _ -> {
+                    timers.execute(() -> {}); // Starts the thread before stuck workers can use up
+                    // the limit.
+                    return new WorkerPool(pool, timers, classLoader);
+                });
     }
 
     private EventLoopQueue newLoopQueue(ScheduledExecutorService loop) {

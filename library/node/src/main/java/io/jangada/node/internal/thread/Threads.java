@@ -1,5 +1,6 @@
 package io.jangada.node.internal.thread;
 
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +39,7 @@ final class Threads {
     }
 
     /** Returns an executor with one thread. Its shutdown drops the timers and all later tasks. */
-    static ScheduledThreadPoolExecutor newTimers(String name, ClassLoader classLoader) {
+    static ScheduledExecutorService newTimers(String name, ClassLoader classLoader) {
         var timers = new ScheduledThreadPoolExecutor(1, task -> newShared(name, classLoader, task));
         timers.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         timers.setRemoveOnCancelPolicy(true);
