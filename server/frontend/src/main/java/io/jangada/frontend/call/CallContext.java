@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.jangada.frontend.http.HttpExchange;
 import io.jangada.frontend.http.codec.HeaderList;
 import io.jangada.frontend.memory.CallMemory;
-import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.node.internal.timing.Phase;
 import io.netty.util.concurrent.FastThreadLocal;
@@ -18,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 import javax.net.ssl.SSLSession;
 
@@ -28,7 +28,7 @@ public abstract class CallContext implements Executor {
     protected final HttpExchange exchange;
 
     // The checks set these four on the event loop. The call's hand-offs publish them.
-    private CallerSource callerSource = () -> Caller.ANONYMOUS;
+    private Supplier<@Nullable Caller> callerSource = () -> Caller.ANONYMOUS;
     private @Nullable Object attachment;
     private CallObserver observer = CallObserver.NONE;
 
@@ -50,7 +50,7 @@ public abstract class CallContext implements Executor {
      * token is invalid or expired.
      */
     public @Nullable Caller callerOrNull() {
-        Caller caller = callerSource.caller();
+        Caller caller = callerSource.get();
         if (caller != null && !caller.name().isEmpty()) {
             userName = caller.name();
         }
@@ -65,7 +65,8 @@ public abstract class CallContext implements Executor {
         return userName;
     }
 
-    public final void setCallerSource(CallerSource source) {
+    /** A token can expire while a stream is open, so each use asks {@code source} again. */
+    public final void setCallerSource(Supplier<@Nullable Caller> source) {
         callerSource = source;
     }
 
@@ -76,16 +77,6 @@ public abstract class CallContext implements Executor {
 
     public final CallObserver observer() {
         return observer;
-    }
-
-    /** See {@link CallObserver#onResult}. */
-    public final void reportResult(Result.Answer result) {
-        observer.onResult(result);
-    }
-
-    /** See {@link CallObserver#onStreamRequest}. */
-    public final void reportStreamRequest(Object request, @Nullable String refusal) {
-        observer.onStreamRequest(request, refusal);
     }
 
     public final void setTimer(RequestTimer callTimer) {

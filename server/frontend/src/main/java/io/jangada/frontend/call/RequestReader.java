@@ -146,13 +146,10 @@ public abstract class RequestReader<R> implements RequestBody.Listener, CallMemo
     }
 
     @Override
-    public final void onFailed(RequestBody.Failure failure) {
-        if (failure == RequestBody.Failure.STALLED) {
-            abort(RequestErrors.STALLED);
-        } else {
-            boolean resumable = !singleRequest && !call.isJson();
-            abort(resumable ? RequestErrors.NO_MEMORY_FOR_STREAM : RequestErrors.NO_MEMORY);
-        }
+    public final void onFailed(Status failure) {
+        boolean resumes =
+                failure.equals(RequestErrors.NO_MEMORY) && !singleRequest && !call.isJson();
+        abort(resumes ? RequestErrors.NO_MEMORY_FOR_STREAM : failure);
     }
 
     private void advance() {

@@ -1,5 +1,7 @@
 package io.jangada.frontend.http;
 
+import io.grpc.Status;
+import io.jangada.frontend.admission.RequestErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
@@ -24,22 +26,13 @@ public final class RequestBody implements Transfer.Owner {
         /** Called at the end of a body, which is the last, and of each message of a WebSocket. */
         void onEnd(boolean last);
 
-        /** The rest of the body is discarded, and the reader has to respond with an error. */
-        void onFailed(Failure failure);
+        /** The client has stalled, or its backlog has no room. The reader has to respond. */
+        void onFailed(Status failure);
 
         /** Returns whether the client owes nothing now, as between the requests of a stream. */
         default boolean mayBeSilent() {
             return false;
         }
-    }
-
-    /** Why a body is not read to its end. */
-    public enum Failure {
-        /** The client has stopped sending; see {@link Transfer}. */
-        STALLED,
-
-        /** The member has no room for what the reader has not taken. */
-        QUEUE_FULL
     }
 
     private record Skipping(Runnable then) implements Listener {
@@ -55,7 +48,7 @@ public final class RequestBody implements Transfer.Owner {
         }
 
         @Override
-        public void onFailed(Failure failure) {
+        public void onFailed(Status failure) {
             then.run();
         }
     }
@@ -131,7 +124,7 @@ public final class RequestBody implements Transfer.Owner {
         }
         int waiting = data.readableBytes();
         if (waiting > 0 && !tryKeep(data)) {
-            fail(Failure.QUEUE_FULL);
+            fail(RequestErrors.NO_MEMORY);
             return 0;
         }
         updateTransfer();
@@ -184,11 +177,11 @@ public final class RequestBody implements Transfer.Owner {
         if (listener.equals(DISCARD)) {
             exchange.sendReset();
         } else {
-            fail(Failure.STALLED);
+            fail(RequestErrors.STALLED);
         }
     }
 
-    private void fail(Failure failure) {
+    private void fail(Status failure) {
         Listener last = listener;
         discard();
         exchange.runGuarded(() -> last.onFailed(failure));

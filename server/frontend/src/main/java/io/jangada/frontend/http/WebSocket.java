@@ -1,5 +1,6 @@
 package io.jangada.frontend.http;
 
+import io.grpc.Status;
 import io.jangada.frontend.http.codec.WebSocketFrameReader;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -106,7 +107,7 @@ public final class WebSocket implements RequestBody.Listener, WebSocketFrameRead
     }
 
     @Override
-    public void onFailed(RequestBody.Failure failure) {
+    public void onFailed(Status failure) {
         if (reader != null) {
             reader.onFailed(failure);
         }

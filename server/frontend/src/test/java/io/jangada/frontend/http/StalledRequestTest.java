@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.jangada.frontend.http.RequestBody.Failure;
+import io.grpc.Status;
+import io.jangada.frontend.admission.RequestErrors;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.MemoryAccount;
@@ -31,7 +32,7 @@ final class StalledRequestTest implements RequestBody.Listener {
     private final MemoryAccount account =
             new MemoryAccount(100 << 20, "", client.eventLoop().ticker()::nanoTime);
     private final List<HttpExchange> exchanges = new ArrayList<>();
-    private final List<Failure> failures = new ArrayList<>();
+    private final List<Status> failures = new ArrayList<>();
     private boolean paused;
     private boolean idle;
 
@@ -65,7 +66,7 @@ final class StalledRequestTest implements RequestBody.Listener {
     public void onEnd(boolean last) {}
 
     @Override
-    public void onFailed(Failure failure) {
+    public void onFailed(Status failure) {
         failures.add(failure);
         exchanges.getFirst().respond(HttpResponseStatus.REQUEST_TIMEOUT);
     }
@@ -100,7 +101,7 @@ final class StalledRequestTest implements RequestBody.Listener {
         sendFor(Transfer.IDLE_SECONDS_MAX, 0);
         assertThat(failures).isEmpty();
         sendFor(1, 0);
-        assertThat(failures).containsExactly(Failure.STALLED);
+        assertThat(failures).containsExactly(RequestErrors.STALLED);
         assertThat(account.usedBytes(MemoryKind.UPLOADS)).isZero();
         sendFor(Transfer.IDLE_SECONDS_MAX + 1, 0);
         assertThat(client.isOpen()).isFalse();
@@ -112,7 +113,7 @@ final class StalledRequestTest implements RequestBody.Listener {
         assertThat(failures).isEmpty();
         makeAnotherCallWait();
         sendFor(1, 1);
-        assertThat(failures).containsExactly(Failure.STALLED);
+        assertThat(failures).containsExactly(RequestErrors.STALLED);
         assertThat(account.waiterCount(MemoryKind.UPLOADS)).isZero();
     }
 
@@ -141,7 +142,7 @@ final class StalledRequestTest implements RequestBody.Listener {
         sendFor(Transfer.UPLOAD_STEP_SECONDS_MAX, 0);
         assertThat(failures).isEmpty();
         sendFor(1, 0);
-        assertThat(failures).containsExactly(Failure.STALLED);
+        assertThat(failures).containsExactly(RequestErrors.STALLED);
         assertThat(call.bytes()).isPositive();
     }
 

@@ -179,7 +179,7 @@ final class KvRead extends LinearizableRead {
     }
 
     private void respond(Result.Answer result) {
-        call.reportResult(result);
+        call.observer().onResult(result);
         if (KvResponder.isShort(call, result)) {
             executor.replica().counters().recordResult(result);
             KvResponder.send(executor, out, result);

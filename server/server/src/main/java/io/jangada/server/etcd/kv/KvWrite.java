@@ -35,7 +35,7 @@ final class KvWrite extends Proposal {
 
     @Override
     protected void onApplied(long index, Result.Answer result) {
-        call.reportResult(result);
+        call.observer().onResult(result);
         if (large == null && result instanceof Result.PutResult put && put.prev() == null) {
             out.onNext(executor.headerField(put.revision()));
             out.onCompleted();

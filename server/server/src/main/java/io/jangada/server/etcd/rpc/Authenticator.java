@@ -2,7 +2,6 @@ package io.jangada.server.etcd.rpc;
 
 import io.grpc.Status;
 import io.jangada.frontend.call.CallContext;
-import io.jangada.frontend.call.CallerSource;
 import io.jangada.frontend.call.ClientKind;
 import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.call.ServiceCall;
@@ -58,9 +57,9 @@ public record Authenticator(
         if (auth.get().isEnabled() && LocalTokens.isLocal(token)) {
             return identifyByLocalToken(call, rules, token);
         }
-        CallerSource source = tokens.resolve(token);
+        Supplier<@Nullable Caller> source = tokens.resolve(token);
         call.setCallerSource(source);
-        if (source.caller() != null) {
+        if (source.get() != null) {
             return null;
         }
         // A member that has not applied the login may not know either that authentication is on.
@@ -146,8 +145,8 @@ public record Authenticator(
      */
     private @Nullable Consumer<@Nullable EtcdError> identifyByLocalToken(
             CallContext call, MethodRules rules, String token) {
-        CallerSource source = () -> tokens.local().caller(token, auth.get().state());
-        boolean issuedHere = source.caller() != null;
+        Supplier<@Nullable Caller> source = () -> tokens.local().caller(token, auth.get().state());
+        boolean issuedHere = source.get() != null;
         // A watch stream opens with any token too, but its create requests need a caller.
         boolean open = rules.is(Trait.OPEN) && !rules.takesStream();
         if (issuedHere && (open || rules.is(Trait.BACKUP_OR_HASH) || HeldCalls.isLocalRead(call))) {
@@ -156,7 +155,7 @@ public record Authenticator(
         }
         if (issuedHere && diskFull.getAsBoolean()) {
             call.setCallerSource(source);
-            return readError -> refuseIf(readError != null || source.caller() == null, readError);
+            return readError -> refuseIf(readError != null || source.get() == null, readError);
         }
         call.setCallerSource(() -> null);
         if (call.clientKind() == ClientKind.GO && rules.takesStream()) {

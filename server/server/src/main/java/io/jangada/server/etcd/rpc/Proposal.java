@@ -456,7 +456,7 @@ public abstract class Proposal implements ProposalCompletion<Result>, Runnable {
         if (!(result instanceof Result.Answer answer)) {
             reportRefusal((Refusal) result);
         } else if (session != null && DatabaseResultCodec.isWithoutResponse(answer)) {
-            call.reportResult(answer);
+            call.observer().onResult(answer);
             onError(session.responseUnavailable(answer));
         } else {
             onApplied(index, answer);

@@ -1,7 +1,6 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.database.DurableDatabase;
-import io.jangada.frontend.call.CallerSource;
 import io.jangada.frontend.memory.StateMemory;
 import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.auth.AuthStore;
@@ -332,7 +331,7 @@ public final class AuthTokens {
     /**
      * Like {@link #caller}, for each step of a call. It looks a known simple token up only once.
      */
-    public CallerSource resolve(String token) {
+    public Supplier<@Nullable Caller> resolve(String token) {
         Login stored = jwt == null ? find(token) : null;
         return stored != null ? () -> use(stored) : () -> caller(token);
     }

@@ -236,7 +236,7 @@ final class WatchStream extends WatchingCall
             call.memory().client().account().reportShortage(MemoryKind.STREAMS);
             refusal = EtcdError.asGoStatusText(OpenCalls.noRoom(call));
         }
-        call.reportStreamRequest(request, refusal);
+        call.observer().onStreamRequest(request, refusal);
         if (refusal != null) {
             send(
                     responseBuilder(NO_WATCH_ID, revision)

@@ -2,7 +2,6 @@ package io.jangada.server.etcd.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.frontend.call.CallerSource;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.StateMemory;
@@ -11,11 +10,13 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
 
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** When a simple token expires. Its TTL here is five minutes from its last use. */
 final class AuthTokensTest {
@@ -111,14 +112,14 @@ final class AuthTokensTest {
 
     @Test
     void callThatHasResolvedItsTokenNoticesItsEnd() {
-        CallerSource ann = tokens.resolve(applyLogin(tokens.newLoginEntry("ann")));
-        CallerSource root = tokens.resolve(applyLogin(tokens.newLoginEntry("root")));
+        Supplier<@Nullable Caller> ann = tokens.resolve(applyLogin(tokens.newLoginEntry("ann")));
+        Supplier<@Nullable Caller> root = tokens.resolve(applyLogin(tokens.newLoginEntry("root")));
 
         apply(new AuthCommand.DeleteUser("ann"), new AuthCommand.AddUser("ann", "hers"));
-        assertThat(ann.caller()).isNull();
-        assertThat(root.caller()).isEqualTo(new Caller("root", auth.revision()));
+        assertThat(ann.get()).isNull();
+        assertThat(root.get()).isEqualTo(new Caller("root", auth.revision()));
         minutes = 6;
-        assertThat(root.caller()).isNull();
+        assertThat(root.get()).isNull();
     }
 
     @Test
