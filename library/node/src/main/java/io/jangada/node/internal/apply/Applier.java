@@ -86,7 +86,6 @@ public final class Applier<R> implements Agent {
      */
     private boolean cutShort;
 
-    private final MachineDamage damage;
     private final PatchMailbox patches;
 
     public Applier(
@@ -105,20 +104,17 @@ public final class Applier<R> implements Agent {
         this.machine = adapter.machine();
         this.own = state;
         this.capture = new SnapshotCapture(adapter, snapshotGuard, inbox, wake, own);
-        this.status = new ApplyStatus(adapter.calls());
+        this.status = new ApplyStatus(adapter);
         this.entries =
                 new EntryApplier<>(adapter, own, proposals, self, boot, this::requestSnapshot);
-        this.damage = new MachineDamage(adapter);
         this.patches = new PatchMailbox(adapter, inbox, this::wake);
         this.snapshotGuard = snapshotGuard;
         this.digests = new StateDigests(machine, own.timers(), snapshotGuard);
         this.batches =
                 new BatchApplier<>(
-                        adapter, own, entries, proposals, queue, status, damage, digests, inbox,
-                        clock);
-        this.restores =
-                new StateRestorer(adapter, own, entries, capture, queue, status, damage, inbox);
-        this.reads = new ReadCompleter(reads, adapter, status, restores, damage, wake);
+                        adapter, own, entries, proposals, queue, status, digests, inbox, clock);
+        this.restores = new StateRestorer(adapter, own, entries, capture, queue, status, inbox);
+        this.reads = new ReadCompleter(reads, adapter, status, restores, wake);
         this.inbox = inbox;
         this.backups = new BackupRequests(machine, own.timers(), snapshotGuard, clock, wake);
         this.clock = clock;
@@ -183,8 +179,8 @@ public final class Applier<R> implements Agent {
         return restores.isPending();
     }
 
-    public MachineDamage damage() {
-        return damage;
+    public ApplyStatus status() {
+        return status;
     }
 
     public PatchMailbox patches() {
@@ -245,7 +241,7 @@ public final class Applier<R> implements Agent {
 
     /** Whether the state is that between two batches. */
     private boolean isStateWhole() {
-        return !restores.isRestoring() && !damage.isHalted() && !restores.isImportUnpublished();
+        return !restores.isRestoring() && !status.isHalted() && !restores.isImportUnpublished();
     }
 
     /**
@@ -299,7 +295,7 @@ public final class Applier<R> implements Agent {
         try {
             return takeTurn(clock.now()) || resumes;
         } catch (RuntimeException | VirtualMachineError thrown) {
-            if (!status.isLoading() && damage.tryHalt(thrown)) {
+            if (!status.isLoading() && status.tryHalt(thrown)) {
                 cutShort = false;
                 return true;
             }
@@ -323,7 +319,7 @@ public final class Applier<R> implements Agent {
             cutShort = queue.peek() != null && clock.now() - deadline >= 0;
         }
         boolean restoring = restores.isRestoring();
-        if (damage.isHalted()) {
+        if (status.isHalted()) {
             backups.serve(status.lastApplied(), true);
             return (!restoring && patches.respond()) || worked;
         }
@@ -374,7 +370,7 @@ public final class Applier<R> implements Agent {
         boolean worked = adapter.calls().call("maintain", machine::maintain);
         worked |= adapter.calls().call("patcher", patches::respond);
         worked |= adapter.calls().call("patcher", patches::advance);
-        adapter.calls().run("damage", damage::poll);
+        adapter.calls().run("damage", status::pollDamage);
         if (worked) {
             maintenanceRequested = true;
         }
@@ -389,7 +385,7 @@ public final class Applier<R> implements Agent {
     /** Processes one batch of entries or one snapshot chunk. Returns false if there is no work. */
     private boolean step(long deadline) {
         Work next = queue.peek();
-        if (next instanceof EntryBatch && !damage.isHalted()) {
+        if (next instanceof EntryBatch && !status.isHalted()) {
             maintenanceOwed = adapter.hasBackgroundWork();
             boolean snapshotDue = batches.applyBatch(deadline);
             if (snapshotDue && !snapshotPointsSuspended && snapshotGuard.hasRoom()) {
@@ -405,7 +401,7 @@ public final class Applier<R> implements Agent {
         return switch (next) {
             case EntryBatch _ -> queue.discardIfSuperseded();
             case Restore restore -> restores.restoreNextChunk(restore);
-            case Rebase ignored when damage.isHalted() -> false;
+            case Rebase ignored when status.isHalted() -> false;
             case Rebase(Position position) -> {
                 status.setActivity(Activity.SNAPSHOTTING, position.index());
                 queue.remove();

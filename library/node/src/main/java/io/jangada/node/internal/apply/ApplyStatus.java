@@ -1,16 +1,17 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.internal.queue.DriverInbox;
-import io.jangada.node.internal.runtime.MachineCalls;
 import io.jangada.node.internal.session.MissingCodecException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Objects;
+
 /**
- * How far the apply thread has come, what it is doing, and why it has ended. Any thread may read
- * the volatile fields.
+ * How far the apply thread has come, what it is doing, what is known of damage to a durable state
+ * machine's data, and why the thread has ended. Any thread may read the volatile fields.
  */
-final class ApplyStatus {
+public final class ApplyStatus {
     /** What the apply thread is doing, for the message when the state machine throws. */
     enum Activity {
         APPLYING("applying index"),
@@ -26,7 +27,7 @@ final class ApplyStatus {
         }
     }
 
-    private final MachineCalls calls;
+    private final MachineAdapter<?> machine;
     private volatile long lastApplied;
     private volatile boolean stopped;
 
@@ -35,11 +36,13 @@ final class ApplyStatus {
 
     private volatile @Nullable Throwable applyFailure;
     private volatile long failedIndex;
+    private volatile @Nullable String damage;
+    private volatile boolean halted;
     private Activity activity = Activity.APPLYING;
     private long activityIndex;
 
-    ApplyStatus(MachineCalls calls) {
-        this.calls = calls;
+    ApplyStatus(MachineAdapter<?> machine) {
+        this.machine = machine;
     }
 
     long lastApplied() {
@@ -72,6 +75,35 @@ final class ApplyStatus {
         return activity == Activity.LOADING;
     }
 
+    void pollDamage() {
+        damage = machine.damage();
+    }
+
+    /** Returns false if damage is not what made the state machine throw. */
+    boolean tryHalt(Throwable thrown) {
+        if (!machine.isCausedByDamage(thrown)) {
+            return false;
+        }
+        damage = Objects.requireNonNullElse(machine.damage(), String.valueOf(thrown.getMessage()));
+        halted = true;
+        return true;
+    }
+
+    void onRestored() {
+        halted = false;
+        damage = null;
+    }
+
+    /** Null while the state is intact. */
+    public @Nullable String damage() {
+        return damage;
+    }
+
+    /** Whether a command may be half applied, so that only a restore may change the state. */
+    public boolean isHalted() {
+        return halted;
+    }
+
     /** Ends the apply thread's work, and returns the report for the driver. */
     DriverInbox.FatalError fail(Throwable thrown) {
         failed = true;
@@ -79,7 +111,7 @@ final class ApplyStatus {
             failedIndex = activityIndex;
             applyFailure = thrown;
         }
-        String call = isLibraryRefusal(thrown) ? null : calls.origin(thrown);
+        String call = isLibraryRefusal(thrown) ? null : machine.calls().origin(thrown);
         String what = activity.text + " " + activityIndex + " failed";
         return new DriverInbox.FatalError(
                 what + (call == null ? "" : " in " + call) + ": " + describe(thrown), thrown);

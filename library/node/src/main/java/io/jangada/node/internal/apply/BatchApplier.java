@@ -22,7 +22,6 @@ final class BatchApplier<R> {
     private final PendingProposals<R> proposals;
     private final ApplyQueue queue;
     private final ApplyStatus status;
-    private final MachineDamage damage;
     private final StateDigests digests;
     private final DriverInbox inbox;
     private final Clock clock;
@@ -49,7 +48,6 @@ final class BatchApplier<R> {
             PendingProposals<R> proposals,
             ApplyQueue queue,
             ApplyStatus status,
-            MachineDamage damage,
             StateDigests digests,
             DriverInbox inbox,
             Clock clock) {
@@ -59,7 +57,6 @@ final class BatchApplier<R> {
         this.proposals = proposals;
         this.queue = queue;
         this.status = status;
-        this.damage = damage;
         this.digests = digests;
         this.inbox = inbox;
         this.clock = clock;
@@ -86,7 +83,7 @@ final class BatchApplier<R> {
                 failure = null;
             }
         } catch (RuntimeException thrown) {
-            if (!damage.tryHalt(thrown)) {
+            if (!status.tryHalt(thrown)) {
                 throw thrown;
             }
             failure = Reason.TIMED_OUT; // The member goes on, and the outcome is unknown here.

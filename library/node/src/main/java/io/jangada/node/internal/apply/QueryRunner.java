@@ -1,16 +1,23 @@
 package io.jangada.node.internal.apply;
 
 import io.jangada.node.QueryOutcome;
+import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.queue.RequestQueue;
 import io.jangada.node.internal.runtime.Clock;
 
 import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Runs the embedder's queries on the apply thread, in order, between two batches of commands. */
+/**
+ * Answers the embedder between two batches of commands, on the apply thread: it runs queries in
+ * order, and completes the calls that wait for a log index.
+ */
 public final class QueryRunner {
     /** Commands are applied again after this many queries, or after the time for a turn. */
     private static final int QUERIES_PER_TURN_MAX = 1024;
@@ -39,16 +46,28 @@ public final class QueryRunner {
         }
     }
 
+    private static final class Waiter extends RequestQueue.Request<ReadOutcome> {
+        final long index;
+
+        Waiter(long index, long deadline) {
+            super(deadline, ReadOutcome.Refused::new);
+            this.index = index;
+        }
+    }
+
     private final Applier<?> applier;
     private final Clock clock;
     private final long turnNanosMax;
     private final RequestQueue<Query<?>> queue;
+    private final RequestQueue<Waiter> waiters;
 
     public QueryRunner(Applier<?> applier, int countMax, Clock clock, long turnNanosMax) {
         this.clock = clock;
         this.turnNanosMax = turnNanosMax;
         this.applier = applier;
         this.queue = new RequestQueue<>(new ArrayDeque<>(), countMax);
+        Comparator<Waiter> byIndex = Comparator.comparingLong(waiter -> waiter.index);
+        this.waiters = new RequestQueue<>(new PriorityQueue<>(byIndex), countMax);
     }
 
     /** Queues a query. Any thread. */
@@ -61,12 +80,35 @@ public final class QueryRunner {
         return query.future;
     }
 
-    /** Runs queued queries, and returns whether there were any. Call it after an applier's turn. */
-    public boolean runQueued() {
-        int count = Math.min(queue.size(), QUERIES_PER_TURN_MAX);
-        if (count == 0) {
-            return false;
+    /** Returns a future that completes once {@code index} is applied. Any thread. */
+    public CompletableFuture<ReadOutcome> await(long index, long deadline) {
+        long applied = applier.lastApplied();
+        if (index <= applied) {
+            return CompletableFuture.completedFuture(new ReadOutcome.Ready(applied));
         }
+        Waiter waiter = new Waiter(index, deadline);
+        if (waiters.offer(waiter) && index <= applier.lastApplied()) {
+            applier.wake(); // The apply thread may have looked just before the offer.
+        }
+        return waiter.future;
+    }
+
+    /** Call this after an applier's turn. Returns whether it ran a query. */
+    public boolean doWork() {
+        if (waiters.size() > 0) {
+            completeWaiters(applier.lastApplied());
+        }
+        return queue.size() > 0 && runQueued();
+    }
+
+    private void completeWaiters(long applied) {
+        for (Waiter next; (next = waiters.pollIf(waiter -> waiter.index <= applied)) != null; ) {
+            next.future.complete(new ReadOutcome.Ready(applied));
+        }
+    }
+
+    private boolean runQueued() {
+        int count = Math.min(queue.size(), QUERIES_PER_TURN_MAX);
         long startNanos = clock.now();
         int done = 0;
         for (; done < count && applier.isStateReadable(); done++) {
@@ -86,8 +128,12 @@ public final class QueryRunner {
         return done > 0;
     }
 
-    /** The pending queries, which the driver expires and stops. */
-    public RequestQueue<?> queue() {
-        return queue;
+    public int pendingQueries() {
+        return queue.size();
+    }
+
+    /** The pending requests, backups included, which the driver expires and stops. */
+    public List<RequestQueue<?>> queues() {
+        return List.of(queue, waiters, applier.backups().queue());
     }
 }

@@ -21,7 +21,6 @@ final class ReadCompleter {
     private final MachineAdapter<?> adapter;
     private final ApplyStatus status;
     private final StateRestorer restores;
-    private final MachineDamage damage;
     private final Runnable wake;
 
     // The reads whose index is not applied yet, guarded by this. The driver adds and expires them.
@@ -36,13 +35,11 @@ final class ReadCompleter {
             MachineAdapter<?> adapter,
             ApplyStatus status,
             StateRestorer restores,
-            MachineDamage damage,
             Runnable wake) {
         this.reads = reads;
         this.adapter = adapter;
         this.status = status;
         this.restores = restores;
-        this.damage = damage;
         this.wake = wake;
     }
 
@@ -51,7 +48,7 @@ final class ReadCompleter {
         boolean direct =
                 batch.kind == PendingReads.Kind.DIRECT
                         && !restores.isPending()
-                        && !damage.isHalted();
+                        && !status.isHalted();
         long published = status.lastApplied();
         if (direct
                 && readIndex <= published

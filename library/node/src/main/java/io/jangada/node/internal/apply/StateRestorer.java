@@ -32,7 +32,6 @@ final class StateRestorer {
     private final SnapshotCapture capture;
     private final ApplyQueue queue;
     private final ApplyStatus status;
-    private final MachineDamage damage;
     private final DriverInbox inbox;
 
     /** The restorer of the snapshot that is being restored, or null. */
@@ -60,7 +59,6 @@ final class StateRestorer {
             SnapshotCapture capture,
             ApplyQueue queue,
             ApplyStatus status,
-            MachineDamage damage,
             DriverInbox inbox) {
         this.adapter = adapter;
         this.own = own;
@@ -68,7 +66,6 @@ final class StateRestorer {
         this.capture = capture;
         this.queue = queue;
         this.status = status;
-        this.damage = damage;
         this.inbox = inbox;
     }
 
@@ -176,7 +173,7 @@ final class StateRestorer {
         queue.remove();
         restoredIndex = restore.chunks().index();
         status.publish(restoredIndex);
-        damage.onRestored();
+        status.onRestored();
         pendingRestores.decrementAndGet();
         entries.onPublished();
         inbox.report(

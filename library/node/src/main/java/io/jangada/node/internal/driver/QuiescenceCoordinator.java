@@ -108,7 +108,7 @@ final class QuiescenceCoordinator {
     }
 
     private boolean isMachineImpaired() {
-        return member.applier().damage().description() != null || member.isDiskFull();
+        return member.applier().status().damage() != null || member.isDiskFull();
     }
 
     /** Any thread. */

@@ -1,20 +1,17 @@
 package io.jangada.node.internal.member;
 
 import io.jangada.node.internal.apply.Applier;
-import io.jangada.node.internal.apply.IndexWaiters;
 import io.jangada.node.internal.apply.QueryRunner;
 import io.jangada.node.internal.driver.Driver;
 import io.jangada.node.internal.runtime.Agent;
 
 /** The turn of the apply thread: entries first, then the requests that wait for them. */
-record ApplyAgent(Driver<?> driver, Applier<?> applier, IndexWaiters waiters, QueryRunner queries)
-        implements Agent {
+record ApplyAgent(Driver<?> driver, Applier<?> applier, QueryRunner queries) implements Agent {
     @Override
     public boolean doWork() {
         driver.parts.monitor.apply().onTurnStarted();
         boolean worked = applier.doWork();
-        waiters.completeApplied();
-        worked |= queries.runQueued();
+        worked |= queries.doWork();
         driver.onApplierTurnEnded();
         return worked;
     }

@@ -26,7 +26,6 @@ import io.jangada.node.TransferOutcome;
 import io.jangada.node.Transport;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.apply.Applier;
-import io.jangada.node.internal.apply.IndexWaiters;
 import io.jangada.node.internal.apply.MachineAdapter;
 import io.jangada.node.internal.apply.NodeState;
 import io.jangada.node.internal.apply.QueryRunner;
@@ -139,7 +138,6 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
     private final PendingReads reads;
     private final Applier<R> applier;
     private final QueryRunner queries;
-    private final IndexWaiters indexWaiters;
     private final NodeMetrics metrics;
     private final SnapshotWorker snapshotWorker;
 
@@ -211,7 +209,6 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
         inbox.publish(guard, codecs, versions, state::clusterVersion);
         this.commands = new CommandValidator(config, machine, codecs);
         this.queries = new QueryRunner(applier, config.readsMax(), clock, turnNanos);
-        this.indexWaiters = new IndexWaiters(applier, config.readsMax());
         LatencyReporter latencies = new LatencyReporter(clock);
         wal.start(new WalEvents(inbox, latencies, wakes.disk(), budget), clock);
         SnapshotExporter exporter =
@@ -260,13 +257,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
         CommitHint hint = new CommitHint(wal.disk(), storage.identity());
         this.driver =
                 new Driver<>(
-                        context,
-                        storage,
-                        hint,
-                        random,
-                        instruments,
-                        latencies,
-                        List.of(queries.queue(), indexWaiters.queue(), applier.backups().queue()));
+                        context, storage, hint, random, instruments, latencies, queries.queues());
         this.metrics = new MemberMetrics(driver, context, queries);
         this.catchUp =
                 new CatchUpWorker(
@@ -502,7 +493,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
         long deadline = deadlineAfter(timeout);
         return isStopped()
                 ? CompletableFuture.completedFuture(new ReadOutcome.Refused(Reason.STOPPED))
-                : queued(indexWaiters.await(index, deadline));
+                : queued(queries.await(index, deadline));
     }
 
     @Override
@@ -670,7 +661,7 @@ public sealed class Member<R> extends Node<R> permits NodeRuntime {
      * Returns the agent that applies committed entries. It makes all calls to the state machine.
      */
     public Agent applier() {
-        return new ApplyAgent(driver, applier, indexWaiters, queries);
+        return new ApplyAgent(driver, applier, queries);
     }
 
     /**

@@ -30,7 +30,7 @@ record MemberMetrics(Driver<?> driver, MemberContext<?> context, QueryRunner que
 
     @Override
     public int pendingQueries() {
-        return queries.queue().size();
+        return queries.pendingQueries();
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.jangada.node.internal.repair;
 
 import io.jangada.node.internal.advice.Wording;
 import io.jangada.node.internal.apply.Applier;
+import io.jangada.node.internal.apply.ApplyStatus;
 import io.jangada.node.internal.apply.CommitDispatcher;
-import io.jangada.node.internal.apply.MachineDamage;
 import io.jangada.node.internal.context.ProtocolRunner;
 import io.jangada.node.internal.protocol.ProtocolInput;
 import io.jangada.node.internal.protocol.ProtocolOutput;
@@ -23,7 +23,7 @@ public final class StateRepairer {
 
     private final ProtocolRunner runner;
     private final Applier<?> applier;
-    private final MachineDamage damage;
+    private final ApplyStatus status;
     private final CommitDispatcher<?> dispatcher;
     private final SnapshotWorker worker;
     private final RepairPeers peers;
@@ -44,7 +44,7 @@ public final class StateRepairer {
             Runnable proposeEmptyEntry) {
         this.runner = peers.runner();
         this.applier = peers.member().applier();
-        this.damage = applier.damage();
+        this.status = applier.status();
         this.dispatcher = dispatcher;
         this.worker = peers.member().snapshotWorker();
         this.peers = peers;
@@ -57,7 +57,7 @@ public final class StateRepairer {
     long update(long now) {
         // Read first: a restore clears the damage before it ends.
         boolean restoring = applier.hasPendingRestore();
-        String found = damage.description();
+        String found = status.damage();
         if (found != null) {
             warnIfDue(found, now);
         } else if (stage == Stage.INTACT) {
@@ -68,9 +68,9 @@ public final class StateRepairer {
         runner.step(
                 new ProtocolInput.StateReviewed(
                         found != null,
-                        damage.isHalted(),
+                        status.isHalted(),
                         restoring,
-                        !damage.isHalted() && !restoring && patches.update(now),
+                        !status.isHalted() && !restoring && patches.update(now),
                         applier.stored().index(),
                         peers.poll(requester.isPromised()),
                         requester.source(),
@@ -90,7 +90,7 @@ public final class StateRepairer {
     }
 
     private void warnIfDue(String found, long now) {
-        boolean halted = damage.isHalted();
+        boolean halted = status.isHalted();
         if (stage != Stage.INTACT && now - nextWarningNanos < 0 && halted == warnedOfHalt) {
             return;
         }
@@ -122,7 +122,7 @@ public final class StateRepairer {
                     + wording.rebuildState();
         }
         return "no other member can replace it, and the log is compacted, so "
-                + (damage.isHalted()
+                + (status.isHalted()
                         ? ""
                         : "overwrite the unreadable data and compact its history, or else ")
                 + wording.lastResort();
@@ -130,12 +130,12 @@ public final class StateRepairer {
 
     /** Whether the state machine has reported damage. Any thread. */
     boolean isDamaged() {
-        return damage.description() != null;
+        return status.damage() != null;
     }
 
     /** Whether the member cannot apply its next entry. Any thread. */
     public boolean isHalted() {
-        return damage.isHalted();
+        return status.isHalted();
     }
 
     /** Any thread. */

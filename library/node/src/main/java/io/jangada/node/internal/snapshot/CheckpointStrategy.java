@@ -153,6 +153,6 @@ final class CheckpointStrategy implements SnapshotStrategy {
 
     @Override
     public ExportStatus exportStatus(long now) {
-        return transfers.status(context.applier().damage().description() != null, now);
+        return transfers.status(context.applier().status().damage() != null, now);
     }
 }

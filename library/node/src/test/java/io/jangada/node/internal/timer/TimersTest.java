@@ -526,7 +526,7 @@ class TimersTest {
         assertThat(cluster.await(restarted.add(1))).isInstanceOf(Outcome.Refused.class);
         cluster.run(10_000 * MS);
         assertThat(restarted.member.readiness().reason()).contains("its store is damaged");
-        assertThat(restarted.member.context.applier().damage().description())
+        assertThat(restarted.member.context.applier().status().damage())
                 .contains("lacks the timers");
     }
 
