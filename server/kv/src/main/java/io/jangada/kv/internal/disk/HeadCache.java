@@ -2,6 +2,7 @@ package io.jangada.kv.internal.disk;
 
 import io.jangada.kv.Key;
 import io.jangada.kv.Value;
+import io.jangada.kv.internal.mvcc.VarHandles;
 import io.jangada.kv.internal.record.Records;
 import io.jangada.kv.internal.record.StoredVersion;
 
@@ -10,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The newest versions of recently used keys, within a number of bytes. Each key has one slot, which
@@ -37,6 +37,10 @@ public final class HeadCache {
     static final int WRITTEN_VALUE_BYTES_MAX = 16 << 10;
 
     private static final VarHandle SLOT = MethodHandles.arrayElementVarHandle(HeadBucket[].class);
+    private static final VarHandle HEAD_BYTES =
+            VarHandles.field(MethodHandles.lookup(), "headBytes", long.class);
+    private static final VarHandle VALUE_BYTES =
+            VarHandles.field(MethodHandles.lookup(), "valueBytes", long.class);
 
     /** A key that has no head for as long as its slot holds {@code seen}. */
     private record Absence(Key key, HeadBucket seen) {}
@@ -45,8 +49,8 @@ public final class HeadCache {
     private final long bytesMax;
     private final long entryBytesMax;
     private final long keyBytesMax;
-    private final AtomicLong headBytes = new AtomicLong();
-    private final AtomicLong valueBytes = new AtomicLong();
+    private volatile long headBytes;
+    private volatile long valueBytes;
 
     /** The clock hand. A race only changes what is evicted. */
     private int hand;
@@ -144,19 +148,18 @@ public final class HeadCache {
         if (last != null && last.seen == old) {
             absence = null; // It would keep evicted values on the heap.
         }
-        headBytes.addAndGet(changed.headBytes() - old.headBytes());
-        valueBytes.addAndGet(changed.valueBytes() - old.valueBytes());
+        long unusedHeads = (long) HEAD_BYTES.getAndAdd(this, changed.headBytes() - old.headBytes());
+        long unusedValues =
+                (long) VALUE_BYTES.getAndAdd(this, changed.valueBytes() - old.valueBytes());
         return true;
     }
 
     private void evict() {
-        for (int left = 2 * slots.length;
-                left > 0 && headBytes.get() + valueBytes.get() > bytesMax;
-                left--) {
+        for (int left = 2 * slots.length; left > 0 && headBytes + valueBytes > bytesMax; left--) {
             int slot = (hand + 1) % slots.length;
             hand = slot;
             HeadBucket bucket = bucket(slot);
-            boolean takesHeads = headBytes.get() > bytesMax / 2;
+            boolean takesHeads = headBytes > bytesMax / 2;
             if ((takesHeads ? bucket.headBytes() : bucket.valueBytes()) > 0) {
                 int kept = left > slots.length ? bucket.takeUsed() : 0;
                 replace(slot, bucket, takesHeads ? bucket.retain(kept) : bucket.retainValues(kept));
@@ -166,6 +169,6 @@ public final class HeadCache {
 
     /** The heap in use, in bytes. */
     long bytes() {
-        return headBytes.get() + valueBytes.get() + (long) HeadBucket.SLOT_BYTES * slots.length;
+        return headBytes + valueBytes + (long) HeadBucket.SLOT_BYTES * slots.length;
     }
 }

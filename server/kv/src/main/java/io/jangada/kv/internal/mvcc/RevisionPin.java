@@ -1,7 +1,12 @@
 package io.jangada.kv.internal.mvcc;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+
 /** One holder's entry in a {@link PinRegistry}. Any thread may close it, more than once. */
 public final class RevisionPin implements AutoCloseable {
+    private static final VarHandle CLOSED =
+            VarHandles.field(MethodHandles.lookup(), "closed", boolean.class);
 
     private final PinRegistry pins;
     private final long revision;
@@ -32,14 +37,8 @@ public final class RevisionPin implements AutoCloseable {
 
     @Override
     public void close() {
-        if (tryMarkClosed()) {
+        if (CLOSED.compareAndSet(this, false, true)) {
             pins.release(revision);
         }
-    }
-
-    private synchronized boolean tryMarkClosed() {
-        boolean wasOpen = !closed;
-        closed = true;
-        return wasOpen;
     }
 }
