@@ -16,15 +16,13 @@ import io.jangada.raft.internal.check.Check;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Records the most recent inputs and random draws of the Raft core in a ring file ({@link
@@ -63,9 +61,8 @@ public final class FlightRecorder implements Agent {
     /** A half ends when less than this part of it is left, so that nearly any step fits. */
     private static final int SPARE_DIVISOR = 16;
 
-    /** {@code outputs} is null if the step has thrown. */
     @SuppressWarnings("ArrayRecordComponent") // It is never compared.
-    private record Step(Input input, long[] draws, @Nullable List<Output> outputs) {}
+    private record Step(Input input, long[] draws, List<Output> outputs) {}
 
     /** The steps of the current window, and the state before them. */
     private record Held(Bytes state, long lastIndex, List<Step> steps) {}
@@ -74,8 +71,11 @@ public final class FlightRecorder implements Agent {
     private final Settings settings;
     private final int halfBytes;
     private final FlightRecorderWriter file;
-    private final Queue<ByteBuffer> pending = new ConcurrentLinkedQueue<>();
-    private final AtomicLong pendingBytes = new AtomicLong();
+    private final Object pendingLock = new Object();
+
+    /** The frames that are not written yet. Changed under {@link #pendingLock}. */
+    private volatile ByteArrayOutputStream pending = new ByteArrayOutputStream();
+
     private volatile boolean disabled;
 
     /** Whether more than an idle member's heartbeats was recorded since the last paced turn. */
@@ -85,6 +85,7 @@ public final class FlightRecorder implements Agent {
     private volatile @Nullable Runnable idleWake;
 
     // Owned by the driver thread.
+    private final FlightRecorderFormat.StepEncoder encoder = new FlightRecorderFormat.StepEncoder();
     private @Nullable Input stepInput;
     private long[] draws = NO_DRAWS;
     private int remainingBytes;
@@ -152,11 +153,10 @@ public final class FlightRecorder implements Agent {
             @Override
             public void stepped(
                     Raft raft, Input input, List<Payload> payloads, List<Output> outputs) {
-                Step step = new Step(input, draws, outputs);
                 if (held != null) {
-                    held.steps().add(step);
+                    held.steps().add(new Step(input, draws, outputs));
                 } else {
-                    record(step);
+                    record(input, draws, outputs);
                 }
                 stepInput = null;
                 next.stepped(raft, input, payloads, outputs);
@@ -189,7 +189,7 @@ public final class FlightRecorder implements Agent {
             // After a gap, the backlog must shrink first, so that there are not many gaps.
             boolean due =
                     steps < 0
-                            ? pendingBytes.get() < halfBytes / 2
+                            ? pending.size() < halfBytes / 2
                             : remainingBytes < halfBytes / SPARE_DIVISOR;
             if (due && held == null && !disabled) {
                 long sizesMax = FlightRecorderFormat.entrySizesMax(halfBytes);
@@ -227,9 +227,9 @@ public final class FlightRecorder implements Agent {
         Held last = held;
         held = null;
         windowSteps = 0;
-        if (last != null && !disabled && pendingBytes.get() <= halfBytes) {
+        if (last != null && !disabled && pending.size() <= halfBytes) {
             startHalf(last.state(), last.lastIndex());
-            last.steps().forEach(this::record);
+            last.steps().forEach(step -> record(step.input(), step.draws(), step.outputs()));
         }
     }
 
@@ -237,7 +237,7 @@ public final class FlightRecorder implements Agent {
     public void onStepFailed() {
         recordHeldSteps();
         if (stepInput != null) {
-            record(new Step(stepInput, draws, null));
+            record(stepInput, draws, null);
             stepInput = null;
         }
         doWork();
@@ -251,24 +251,25 @@ public final class FlightRecorder implements Agent {
         steps = 0;
     }
 
-    private void record(Step step) {
+    /** {@code outputs} is null if the step has thrown. */
+    private void record(Input input, long[] drawn, @Nullable List<Output> outputs) {
         if (steps < 0 || disabled) {
             return;
         }
         ByteBuffer frame;
         try {
-            frame = FlightRecorderFormat.step(step.input(), step.draws(), step.outputs());
+            frame = encoder.encode(input, drawn, outputs);
         } catch (RuntimeException failed) {
             disable("an input could not be recorded", failed);
             return;
         }
-        if (frame.limit() > remainingBytes || pendingBytes.get() > halfBytes) {
+        if (frame.limit() > remainingBytes || pending.size() > halfBytes) {
             steps = -1;
             return;
         }
         enqueue(frame);
         steps++;
-        if (!active && (isBacklogLarge() || changesState(step.outputs()))) {
+        if (!active && (isBacklogLarge() || changesState(outputs))) {
             active = true;
             Runnable wake = idleWake;
             if (wake != null) {
@@ -277,21 +278,26 @@ public final class FlightRecorder implements Agent {
         }
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // A frame starts where its array does.
     private void enqueue(ByteBuffer frame) {
         remainingBytes -= frame.limit();
-        pendingBytes.addAndGet(frame.limit());
-        pending.add(frame);
+        synchronized (pendingLock) {
+            pending.write(frame.array(), 0, frame.limit());
+        }
     }
 
     private boolean isBacklogLarge() {
-        return pendingBytes.get() > Math.min(IDLE_BYTES_MAX, halfBytes / 4);
+        return pending.size() > Math.min(IDLE_BYTES_MAX, halfBytes / 4);
     }
 
     private static boolean changesState(@Nullable List<Output> outputs) {
-        return outputs == null
-                || !outputs.stream()
-                        .allMatch(
-                                it -> it instanceof Output.Send || it instanceof Output.ReadReady);
+        for (int i = 0; outputs != null && i < outputs.size(); i++) {
+            Output output = outputs.get(i);
+            if (!(output instanceof Output.Send || output instanceof Output.ReadReady)) {
+                return true;
+            }
+        }
+        return outputs == null;
     }
 
     /**
@@ -300,12 +306,15 @@ public final class FlightRecorder implements Agent {
      */
     @Override
     public synchronized boolean doWork() {
-        List<ByteBuffer> frames = new ArrayList<>();
-        for (ByteBuffer frame = pending.poll(); frame != null; frame = pending.poll()) {
-            frames.add(frame);
-            pendingBytes.addAndGet(-frame.limit());
+        byte[] frames;
+        synchronized (pendingLock) {
+            frames = pending.toByteArray();
+            pending.reset();
+            if (frames.length > IDLE_BYTES_MAX) {
+                pending = new ByteArrayOutputStream(); // A burst must not keep its memory.
+            }
         }
-        if (disabled || frames.isEmpty()) {
+        if (disabled || frames.length == 0) {
             return false;
         }
         try {
@@ -344,7 +353,7 @@ public final class FlightRecorder implements Agent {
 
     /** The number of queued bytes that are not written yet. */
     public long pendingBytes() {
-        return pendingBytes.get();
+        return pending.size();
     }
 
     public boolean isDisabled() {

@@ -3,7 +3,7 @@ package io.jangada.node.internal.recorder;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Settings;
-import io.jangada.raft.internal.Codec;
+import io.jangada.raft.internal.CodecBuffer;
 import io.jangada.raft.internal.Input;
 import io.jangada.raft.internal.Output;
 
@@ -99,14 +99,19 @@ public final class FlightRecorderFormat {
         return (int) checksum.getValue();
     }
 
-    /** The writer fills in the checksum. */
-    private static ByteBuffer newFrame(byte kind, int bytes) {
-        return ByteBuffer.allocate(FRAME_HEADER_BYTES + bytes).putInt(bytes).putInt(0).put(kind);
+    /** Uses {@code spare} if the frame fits into it. The writer fills in the checksum. */
+    private static ByteBuffer startFrame(@Nullable ByteBuffer spare, byte kind, int bytes) {
+        int length = FRAME_HEADER_BYTES + bytes;
+        ByteBuffer to =
+                spare != null && length <= spare.capacity()
+                        ? spare.clear()
+                        : ByteBuffer.allocate(length);
+        return to.putInt(bytes).putInt(0).put(kind);
     }
 
     /** Returns the first frame of a half; see {@link Recording.Half}. */
     static ByteBuffer begin(ServerId self, Settings settings, int before, long last, Bytes state) {
-        ByteBuffer to = newFrame(BEGIN, BEGIN_BYTES + state.size()).putLong(self.value());
+        ByteBuffer to = startFrame(null, BEGIN, BEGIN_BYTES + state.size()).putLong(self.value());
         to.putLong(settings.electionTimeoutMin()).putLong(settings.heartbeat());
         to.putLong(settings.appendBytesMax()).putLong(settings.appendEntriesMax());
         to.putLong(settings.windowMessagesMax()).putLong(settings.windowBytesMax());
@@ -116,18 +121,25 @@ public final class FlightRecorderFormat {
         return to.flip();
     }
 
-    /** Returns the frame of a step. {@code outputs} is null if the step has thrown. */
-    static ByteBuffer step(Input input, long[] draws, @Nullable List<Output> outputs) {
-        Bytes encoded = Codec.encode(input);
-        List<Output> hashed = outputs == null ? List.of() : outputs;
-        int bytes = STEP_BYTES + Long.BYTES * draws.length + encoded.size();
-        ByteBuffer to = newFrame(outputs == null ? BROKEN : STEP, bytes);
-        to.putInt(hashed.size()).putInt(new OutputHash().of(hashed)).put((byte) draws.length);
-        for (long draw : draws) {
-            to.putLong(draw);
+    /** Encodes the frames of steps, most of them without an allocation. Not thread-safe. */
+    static final class StepEncoder {
+        private final ByteBuffer usual = ByteBuffer.allocate(256);
+        private final CodecBuffer encoded = new CodecBuffer();
+        private final OutputHash hash = new OutputHash();
+
+        /** The result is valid until the next call. {@code outputs} is null if the step threw. */
+        ByteBuffer encode(Input input, long[] draws, @Nullable List<Output> outputs) {
+            encoded.encode(input);
+            List<Output> hashed = outputs == null ? List.of() : outputs;
+            int bytes = STEP_BYTES + Long.BYTES * draws.length + encoded.size();
+            ByteBuffer to = startFrame(usual, outputs == null ? BROKEN : STEP, bytes);
+            to.putInt(hashed.size()).putInt(hash.of(hashed)).put((byte) draws.length);
+            for (long draw : draws) {
+                to.putLong(draw);
+            }
+            encoded.writeTo(to);
+            return to.flip();
         }
-        encoded.writeTo(to);
-        return to.flip();
     }
 
     static Settings readSettings(ByteBuffer from) {

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.Objects;
 
 /**
  * The headers of a request in one array, where Netty's class takes an object for each. It keeps
@@ -100,10 +100,44 @@ public final class HeaderList extends DefaultHttp2Headers {
         return end / 2;
     }
 
+    /**
+     * Netty iterates over each request's headers to validate them. As in its {@code
+     * ReadOnlyHttp2Headers}, an entry is valid only until the iterator moves on.
+     */
     @Override
     public Iterator<Map.Entry<CharSequence, CharSequence>> iterator() {
-        return IntStream.range(0, size())
-                .mapToObj(i -> Map.entry(fields[2 * i], fields[2 * i + 1]))
-                .iterator();
+        return new Cursor();
+    }
+
+    private final class Cursor
+            implements Iterator<Map.Entry<CharSequence, CharSequence>>,
+                    Map.Entry<CharSequence, CharSequence> {
+        private int at = -2;
+
+        @Override
+        public boolean hasNext() {
+            return at + 2 < end;
+        }
+
+        @Override
+        public Cursor next() {
+            at = Objects.checkIndex(at + 2, end);
+            return this;
+        }
+
+        @Override
+        public CharSequence getKey() {
+            return fields[at];
+        }
+
+        @Override
+        public CharSequence getValue() {
+            return fields[at + 1];
+        }
+
+        @Override
+        public CharSequence setValue(CharSequence value) {
+            throw new UnsupportedOperationException("only add changes the headers");
+        }
     }
 }
