@@ -339,7 +339,11 @@ public final class Commands {
      * @throws MalformedCommand if these bytes are not a command of a known version and type
      */
     static DecodedCommand decode(Bytes bytes) {
-        FieldDecoder from = new FieldDecoder(bytes, MalformedCommand::new);
+        return decode(new FieldDecoder(bytes, MalformedCommand::new));
+    }
+
+    static DecodedCommand decode(FieldDecoder from) {
+        int bytes = from.remaining();
         int version = from.oneByte();
         if (version != VERSION
                 && version != VERSION_WITH_LEASES
@@ -373,7 +377,7 @@ public final class Commands {
                     default -> throw from.malformed("unknown command type " + type);
                 };
         from.requireEnd();
-        return new DecodedCommand(command, quotaBytes, bytes.size());
+        return new DecodedCommand(command, quotaBytes, bytes);
     }
 
     /** Returns the fork in a log entry, which has no caller, or null for any other command. */

@@ -2,6 +2,8 @@ package io.jangada.database;
 
 import io.jangada.database.internal.codec.AuthCodec;
 import io.jangada.database.internal.codec.DecodedCommand;
+import io.jangada.database.internal.codec.FieldDecoder;
+import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.internal.snapshot.StoreRestorer;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
@@ -38,6 +40,7 @@ public sealed class Database implements StateMachine<Result> permits DurableData
 
     private final Authorizer authorizer = new Authorizer(this::auth);
     private final ResultBudget noResult = ResultBudget.none();
+    private final FieldDecoder decoder = new FieldDecoder(Bytes.EMPTY, MalformedCommand::new);
 
     private static Store emptyStore() {
         Store store = Store.inMemory();
@@ -81,7 +84,8 @@ public sealed class Database implements StateMachine<Result> permits DurableData
     }
 
     private Result applyToStore(Caller caller, Bytes encoded, ResultBudget budget) {
-        DecodedCommand proposed = Commands.decode(encoded);
+        DecodedCommand proposed = Commands.decode(decoder.reset(encoded));
+        decoder.reset(Bytes.EMPTY); // The entry may be large.
         Refusal denied =
                 auth.isEnabled() ? authorizer.check(caller, proposed.command(), store) : null;
         if (denied != null) {

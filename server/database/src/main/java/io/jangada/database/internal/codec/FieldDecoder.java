@@ -15,7 +15,7 @@ import java.util.function.Supplier;
  * FieldEncoder} writes, and allocates at most a small multiple of the input size.
  */
 public final class FieldDecoder {
-    private final Bytes source;
+    private Bytes source;
     private final Function<String, RuntimeException> errorFactory;
     private int position;
 
@@ -25,6 +25,13 @@ public final class FieldDecoder {
     public FieldDecoder(Bytes source, Function<String, RuntimeException> errorFactory) {
         this.source = source;
         this.errorFactory = errorFactory;
+    }
+
+    /** Moves to the start of another input. */
+    public FieldDecoder reset(Bytes next) {
+        source = next;
+        position = 0;
+        return this;
     }
 
     public int oneByte() {
