@@ -100,6 +100,11 @@ public final class HeaderList extends DefaultHttp2Headers {
         return end / 2;
     }
 
+    @Override
+    public boolean isEmpty() {
+        return end == 0;
+    }
+
     /**
      * Netty iterates over each request's headers to validate them. As in its {@code
      * ReadOnlyHttp2Headers}, an entry is valid only until the iterator moves on.
