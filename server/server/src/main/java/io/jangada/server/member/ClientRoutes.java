@@ -1,5 +1,7 @@
 package io.jangada.server.member;
 
+import static io.jangada.frontend.http.ConnectionSteering.NONE;
+
 import io.jangada.frontend.BrowserGuard;
 import io.jangada.frontend.ClientFrontend;
 import io.jangada.frontend.Router;
@@ -42,8 +44,7 @@ import java.util.stream.Stream;
  * What a member serves on which client URL. gRPC and plain HTTP share the client URLs, unless HTTP
  * has its own. Metrics and health can have additional URLs.
  */
-final class ClientRoutes {
-    private ClientRoutes() {}
+record ClientRoutes(ServerConfig config, ClientFrontend frontend) {
 
     /** Binds all client ports and starts serving. */
     static ClientFrontend start(
@@ -90,28 +91,12 @@ final class ClientRoutes {
         frontend.blockingExecutor()
                 .runSeriallyWhile(
                         () -> services.executor().replica().store().engine().hasOversizedKeys());
+        ClientRoutes ports = new ClientRoutes(config, frontend);
+        Router health = new Router(browserGuard(config, false), healthEndpoints);
         try {
-            serve(
-                    frontend,
-                    config,
-                    "listen-client-urls",
-                    config.listenClientUrls(),
-                    grpc,
-                    steering);
-            serve(
-                    frontend,
-                    config,
-                    "listen-client-http-urls",
-                    httpUrls,
-                    http,
-                    ConnectionSteering.NONE);
-            serve(
-                    frontend,
-                    config,
-                    "listen-metrics-urls",
-                    config.listenMetricsUrls(),
-                    new Router(browserGuard(config, false), healthEndpoints),
-                    ConnectionSteering.NONE);
+            ports.serve("listen-client-urls", config.listenClientUrls(), grpc, steering);
+            ports.serve("listen-client-http-urls", httpUrls, http, NONE);
+            ports.serve("listen-metrics-urls", config.listenMetricsUrls(), health, NONE);
         } catch (StartupException refused) {
             frontend.close();
             throw refused;
@@ -170,13 +155,8 @@ final class ClientRoutes {
         return new Router(guard, routes);
     }
 
-    private static void serve(
-            ClientFrontend frontend,
-            ServerConfig config,
-            String flag,
-            List<MemberUrl> urls,
-            HttpHandler handler,
-            ConnectionSteering steering)
+    private void serve(
+            String flag, List<MemberUrl> urls, HttpHandler handler, ConnectionSteering steering)
             throws StartupException {
         if (urls.isEmpty()) {
             return;

@@ -1,9 +1,10 @@
 package io.jangada.server.member;
 
+import static io.jangada.server.schedule.BackgroundJobs.UNTIL_WOKEN;
+
 import io.jangada.node.ClusterVersion;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.state.MemberAttributes;
 import io.jangada.server.etcd.state.StoreEventLog;
@@ -19,7 +20,7 @@ import java.util.concurrent.TimeUnit;
  * for changes until the version is the one that the member expects. Start it when the member has
  * caught up, because the version is too low while the log is replayed.
  */
-final class ClusterVersionLog implements Agent {
+final class ClusterVersionLog {
     private static final System.Logger LOG = System.getLogger(ClusterVersionLog.class.getName());
     private static final long POLL_MILLIS = 250;
 
@@ -38,15 +39,7 @@ final class ClusterVersionLog implements Agent {
         this.allowed = allowed;
     }
 
-    @Override
-    public long patience(long usual) {
-        return loggedVersion < allowed
-                ? Math.min(usual, TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS))
-                : usual;
-    }
-
-    @Override
-    public boolean doWork() {
+    long runTurn() {
         int version = node.clusterVersion();
         if (version != loggedVersion) {
             logVersion(version);
@@ -59,7 +52,7 @@ final class ClusterVersionLog implements Agent {
                     "the cluster version stays at " + version + ": " + String.join("; ", holders));
         }
         loggedHolders = holders;
-        return false;
+        return version < allowed ? TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS) : UNTIL_WOKEN;
     }
 
     private void logVersion(int version) {

@@ -1,12 +1,13 @@
 package io.jangada.server.member;
 
+import static io.jangada.server.schedule.BackgroundJobs.UNTIL_WOKEN;
+
 import io.jangada.database.consistency.CheckHost;
 import io.jangada.database.consistency.CheckResult;
 import io.jangada.database.consistency.ConsistencyChecker;
 import io.jangada.database.consistency.StoreTrust;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.node.Stop;
-import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Members;
 import io.jangada.server.etcd.state.Replica;
@@ -17,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /** Runs a member's {@link ConsistencyChecker} as an agent that blocks, and acts on its verdicts. */
-final class ConsistencyCheckRunner implements CheckHost, Agent, AutoCloseable {
+final class ConsistencyCheckRunner implements CheckHost {
     private static final System.Logger LOG =
             System.getLogger(ConsistencyCheckRunner.class.getName());
     private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(10);
@@ -29,7 +30,6 @@ final class ConsistencyCheckRunner implements CheckHost, Agent, AutoCloseable {
     private final Runnable onTrustChanged;
 
     private long nextTransferNanos;
-    private long idleNanos;
     private volatile boolean stopped;
 
     /**
@@ -44,30 +44,25 @@ final class ConsistencyCheckRunner implements CheckHost, Agent, AutoCloseable {
         this.nextTransferNanos = state.clock.now();
     }
 
-    @Override
-    public boolean doWork() {
+    long runTurn() {
         if (stopped) {
-            return false;
+            return UNTIL_WOKEN;
         }
         try {
             StoreTrust before = checker.trust();
-            idleNanos = checker.doWork(this, state.clock.now());
+            long idleNanos = checker.doWork(this, state.clock.now());
             if (checker.trust() != before) {
                 onTrustChanged.run();
             }
             transferLeadershipIfCorrupt();
+            return idleNanos;
         } catch (RuntimeException | Error fault) {
             if (!stopped) {
                 stopped = true;
                 stop.fatal("the consistency check failed", fault);
             }
+            return UNTIL_WOKEN;
         }
-        return idleNanos <= 0;
-    }
-
-    @Override
-    public long patience(long usual) {
-        return stopped ? usual : Math.min(usual, idleNanos);
     }
 
     /**
@@ -185,11 +180,5 @@ final class ConsistencyCheckRunner implements CheckHost, Agent, AutoCloseable {
     /** Ends the checks. A turn that is still running may then fail without stopping the member. */
     void cancel() {
         stopped = true;
-    }
-
-    /** Releases the checker's snapshots, so that the store can be closed. */
-    @Override
-    public void close() {
-        checker.close();
     }
 }

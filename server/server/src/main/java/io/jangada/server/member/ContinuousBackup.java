@@ -2,25 +2,21 @@ package io.jangada.server.member;
 
 import io.jangada.backup.archive.spool.CatchUpProbe;
 import io.jangada.backup.archive.spool.ChangeSpool;
-import io.jangada.backup.archive.upload.BackupStatus;
 import io.jangada.backup.archive.upload.BackupUploader;
 import io.jangada.backup.archive.upload.LineageExchange;
 import io.jangada.embedded.internal.host.MemberLifecycle;
-import io.jangada.node.internal.runtime.Agent;
 import io.jangada.server.config.ContinuousBackupConfig;
-import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.BackupPointer;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.etcd.state.BackupDiskLimit;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.schedule.BackgroundJobs;
 
-import org.jspecify.annotations.Nullable;
-
 import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -37,34 +33,19 @@ final class ContinuousBackup implements AutoCloseable {
     private final BackgroundJobs background = new BackgroundJobs();
     private final BackupUploader uploader;
 
-    /** Starts the backup, or returns null if the member has no target. */
-    static @Nullable ContinuousBackup of(
-            ServerConfig config,
+    /** Starts the backup of a member that has a target, and so a spool. */
+    ContinuousBackup(
+            ContinuousBackupConfig config,
+            Path dataDir,
             MemberLifecycle<?> lifecycle,
             MemberState state,
             Replica replica,
             BooleanSupplier hasBeenReady) {
-        ContinuousBackupConfig backup = config.continuousBackup();
-        if (backup == null || state.spool == null) {
-            return null;
-        }
-        Path dataDir = config.dataDir();
-        BackupPointer.write(dataDir, backup);
-        Path storeDir = ServerDirectory.storeOf(dataDir);
-        BackupDiskLimit limit = BackupDiskLimit.standard(replica::store, storeDir);
-        return new ContinuousBackup(
-                backup,
-                dataDir,
-                state.spool,
-                new ReplicaBackupSource(lifecycle, state, replica, limit, hasBeenReady));
-    }
-
-    private ContinuousBackup(
-            ContinuousBackupConfig config,
-            Path dataDir,
-            ChangeSpool spool,
-            ReplicaBackupSource source) {
-        this.source = source;
+        ChangeSpool spool = Objects.requireNonNull(state.spool);
+        BackupPointer.write(dataDir, config);
+        BackupDiskLimit limit =
+                BackupDiskLimit.standard(replica::store, ServerDirectory.storeOf(dataDir));
+        source = new ReplicaBackupSource(lifecycle, state, replica, limit, hasBeenReady);
         LOG.log(Level.INFO, "new files of the continuous backup are " + config.keys().describe());
         uploader =
                 new BackupUploader(
@@ -73,18 +54,18 @@ final class ContinuousBackup implements AutoCloseable {
                         spool,
                         config.schedule(),
                         new BackupUploader.Environment(
-                                source.clock(),
+                                state.clock,
                                 InstantSource.system(),
                                 new SecureRandom()::nextInt,
                                 newJobExecutor()));
         BackgroundJobs.Slot limitSlot = background.newBlockingSlot("limiting a full backup");
-        limitSlot.start(source.snapshotLimit(limitSlot::wake));
+        limitSlot.repeat(source.snapshotLimit(limitSlot::wake));
         background
                 .newSlot("the backup's catch-up probe")
-                .start(new CatchUpProbe(source.node()::read, spool, InstantSource.system()));
+                .start(new CatchUpProbe(replica.node()::read, spool, InstantSource.system()));
         background
                 .newBlockingSlot("the backup's lineage exchange")
-                .start(new LineageExchange(source, spool, source.clock()));
+                .start(new LineageExchange(source, spool, state.clock));
         BackgroundJobs.Slot uploadSlot = background.newBlockingSlot("the continuous backup");
         BackgroundJobs.Slot upkeepSlot = background.newBlockingSlot("the backup's upkeep");
         uploader.setWakes(uploadSlot::wake, upkeepSlot::wake);
@@ -95,15 +76,13 @@ final class ContinuousBackup implements AutoCloseable {
     private Executor newJobExecutor() {
         Queue<Runnable> jobs = new ConcurrentLinkedQueue<>();
         BackgroundJobs.Slot slot = background.newBlockingSlot("a job of the continuous backup");
-        Agent runner =
-                () -> {
-                    Runnable job = jobs.poll();
-                    if (job != null) {
-                        job.run();
-                    }
-                    return job != null;
-                };
-        slot.start(runner);
+        slot.start(() -> {
+            Runnable job = jobs.poll();
+            if (job != null) {
+                job.run();
+            }
+            return job != null;
+        });
         return job -> {
             jobs.add(job);
             slot.wake();
@@ -112,10 +91,6 @@ final class ContinuousBackup implements AutoCloseable {
 
     BackupUploader uploader() {
         return uploader;
-    }
-
-    BackupStatus status() {
-        return uploader.status();
     }
 
     /** Waits a few seconds for the upload of the last changes, and logs what is left. */

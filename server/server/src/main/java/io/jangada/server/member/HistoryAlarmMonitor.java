@@ -1,7 +1,8 @@
 package io.jangada.server.member;
 
+import static io.jangada.server.schedule.BackgroundJobs.UNTIL_WOKEN;
+
 import io.jangada.node.internal.protocol.admission.Divergence;
-import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.server.etcd.state.HistoryAlarms;
 import io.jangada.server.etcd.state.Replica;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  * Logs when {@link HistoryAlarms} are raised and end, and tells the peers of entries that only this
  * member has. Evidence wakes it, and it then polls, because evidence expires.
  */
-final class HistoryAlarmMonitor implements Agent {
+final class HistoryAlarmMonitor {
 
     private static final System.Logger LOG = System.getLogger(HistoryAlarmMonitor.class.getName());
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -25,7 +26,6 @@ final class HistoryAlarmMonitor implements Agent {
     private final Clock clock;
     private List<String> logged = List.of();
     private long nextPollNanos;
-    private boolean wokenEarly;
 
     HistoryAlarmMonitor(Replica replica, PeerTransport transport, Clock clock) {
         this.replica = replica;
@@ -34,12 +34,10 @@ final class HistoryAlarmMonitor implements Agent {
         this.nextPollNanos = clock.now();
     }
 
-    @Override
-    public boolean doWork() {
+    long runTurn() {
         long now = clock.now();
-        wokenEarly = now - nextPollNanos < 0;
-        if (wokenEarly) {
-            return false;
+        if (now - nextPollNanos < 0) {
+            return nextPollNanos - now;
         }
         nextPollNanos = now + POLL_NANOS;
         log(replica.historyAlarms().current().stream().map(HistoryAlarms.Alarm::text).toList());
@@ -47,7 +45,7 @@ final class HistoryAlarmMonitor implements Agent {
         if (divergence != null) {
             LostEntriesRpc.tellAll(replica, transport, divergence);
         }
-        return false;
+        return logged.isEmpty() ? UNTIL_WOKEN : nextPollNanos - clock.now();
     }
 
     private void log(List<String> raised) {
@@ -58,12 +56,5 @@ final class HistoryAlarmMonitor implements Agent {
             LOG.log(Level.INFO, "the alarm about the cluster's history has ended");
         }
         logged = raised;
-    }
-
-    @Override
-    public long patience(long usual) {
-        return logged.isEmpty() && !wokenEarly
-                ? usual
-                : Math.clamp(nextPollNanos - clock.now(), 0, usual);
     }
 }

@@ -1,5 +1,7 @@
 package io.jangada.server.member;
 
+import static io.jangada.server.schedule.BackgroundJobs.UNTIL_WOKEN;
+
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.LeaseTimer;
@@ -11,7 +13,6 @@ import io.jangada.node.Stop;
 import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.ServerId;
 import io.jangada.server.config.ServerConfig;
@@ -26,6 +27,8 @@ import io.jangada.standby.source.Source;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -33,6 +36,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * member's clock; this class says what wakes it and when it starts. A new timer belongs here.
  */
 final class Housekeeping implements AutoCloseable {
+    private static final long COPY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final ServerConfig config;
     private final MemberState state;
     private final Replica replica;
@@ -136,13 +141,14 @@ final class Housekeeping implements AutoCloseable {
             ReadinessMonitor readiness, HistoryAlarmMonitor alarms, AdmissionController admission) {
         BackgroundJobs.Slot checkSlot = background.newBlockingSlot("the consistency check");
         state.checkerWork.connect(checkSlot::wake);
-        checkSlot.start(checks);
+        // Closing the checker releases its snapshots, so that the store can be closed.
+        checkSlot.repeat(checks::runTurn, state.checker);
         node.addListener(ReadinessMonitor.listener(readinessSlot::wake));
-        readinessSlot.start(readiness);
+        readinessSlot.repeat(readiness::runTurn);
         BackgroundJobs.Slot alarmSlot = background.newSlot("reporting the history alarms");
         replica.historyAlarms().setListener(alarmSlot::wake);
         node.addListener(ReadinessMonitor.listener(alarmSlot::wake));
-        alarmSlot.start(alarms);
+        alarmSlot.repeat(alarms::runTurn);
         admission.monitor(EventLoops.connections(), EventLoops.ACCEPTOR.next());
         StatefulSetConfig set = config.statefulSet();
         if (set != null) {
@@ -166,22 +172,27 @@ final class Housekeeping implements AutoCloseable {
             return;
         }
         publisherSlot.start(publisher.start());
-        Agent versionLog =
-                new ClusterVersionLog(node, state.attributes, config.maxClusterVersion());
-        versionLog.doWork(); // The version precedes "ready" in the log.
-        background.newSlot("logging the cluster version").start(versionLog);
+        var versionLog = new ClusterVersionLog(node, state.attributes, config.maxClusterVersion());
+        long _ = versionLog.runTurn(); // The version precedes "ready" in the log.
+        background.newSlot("logging the cluster version").repeat(versionLog::runTurn);
         if (!config.scrubInterval().isZero()) {
             scrubber.scheduleNextPass();
             background.newBlockingSlot("scrubbing the store").start(scrubber);
         }
     }
 
-    /** Logs the ready line at once, or later in a standby that has no copy yet. */
-    void announceReady() {
-        ReadyLog log = new ReadyLog(replica.standby());
-        if (!log.tryAnnounce()) {
-            background.newSlot("awaiting the first copy").start(log);
-        }
+    /** Completes when a standby has its first copy, which can take hours. */
+    CompletableFuture<?> awaitFirstCopy() {
+        CompletableFuture<Void> copied = new CompletableFuture<>();
+        background
+                .newSlot("awaiting the first copy")
+                .repeat(() -> {
+                    if (replica.standby().missingCopy() == null) {
+                        copied.complete(null);
+                    }
+                    return copied.isDone() ? UNTIL_WOKEN : COPY_POLL_NANOS;
+                });
+        return copied;
     }
 
     /** Waits until a requested reset of root's password is done. Returns false if that failed. */

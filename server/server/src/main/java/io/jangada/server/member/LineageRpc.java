@@ -48,20 +48,17 @@ final class LineageRpc {
     /** Waits for all peers. The response of one that fails is empty. */
     static List<Bytes> askAll(Replica replica, PeerTransport transport) {
         List<CompletableFuture<Bytes>> responses = new ArrayList<>();
-        replica.node()
-                .memberVersions()
-                .keySet()
-                .forEach(member -> {
-                    if (!member.equals(replica.self())) {
-                        CompletableFuture<Bytes> response = new CompletableFuture<>();
-                        transport.ask(
-                                member,
-                                REQUEST,
-                                TIMEOUT,
-                                bytes -> response.complete(bytes == null ? Bytes.EMPTY : bytes));
-                        responses.add(response);
-                    }
-                });
+        for (ServerId member : replica.node().memberVersions().keySet()) {
+            if (!member.equals(replica.self())) {
+                CompletableFuture<Bytes> response = new CompletableFuture<>();
+                transport.ask(
+                        member,
+                        REQUEST,
+                        TIMEOUT,
+                        bytes -> response.complete(bytes == null ? Bytes.EMPTY : bytes));
+                responses.add(response);
+            }
+        }
         return responses.stream().map(CompletableFuture::join).toList();
     }
 }

@@ -63,11 +63,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
 
     private static void setLevels(LoggerContext logging, Level own) {
         logging.getLogger(JANGADA_LOGGER).setLevel(own);
-        logging.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(atLeast(Level.WARN, own));
-    }
-
-    private static Level atLeast(Level floor, Level level) {
-        return level.isGreaterOrEqual(floor) ? level : floor;
+        Level libraries = own.isGreaterOrEqual(Level.WARN) ? own : Level.WARN;
+        logging.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(libraries);
     }
 
     private static final class Router extends UnsynchronizedAppenderBase<ILoggingEvent> {

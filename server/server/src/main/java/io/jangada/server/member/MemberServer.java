@@ -113,7 +113,7 @@ public final class MemberServer implements AutoCloseable {
         transport.setHeartbeatInterval(nodeConfig.core().heartbeat());
         Stop removalMarker =
                 new RemovalMarker(config.dataDir(), lifecycle.record(), state.removed::fire, stop);
-        StartSummary.log(config, budget, lifecycle.storage(), config.quotaBytes());
+        StartSummary.log(config, budget, lifecycle.storage());
         VersionSupport versions =
                 VersionSupport.of(ReportedVersions.JANGADA, config.maxClusterVersion());
         try {

@@ -19,6 +19,7 @@ import io.jangada.node.Stop;
 import io.jangada.node.internal.boot.ForkGate;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.server.audit.AuditLog;
+import io.jangada.server.config.ContinuousBackupConfig;
 import io.jangada.server.config.MemberUrl;
 import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
@@ -60,11 +61,11 @@ import io.jangada.server.monitor.HealthEndpoints;
 import io.jangada.server.monitor.MemberMetrics;
 import io.jangada.server.monitor.MemoryMetrics;
 import io.jangada.server.monitor.PeerMetrics;
-import io.jangada.server.monitor.StandbyMetrics;
 import io.jangada.server.monitor.StoreMetrics;
 import io.jangada.server.tracing.Tracing;
 import io.jangada.standby.source.Source;
 import io.jangada.tls.Tls;
+import io.jangada.transport.internal.connection.PeerRpcHandler;
 import io.jangada.transport.internal.connection.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,9 @@ final class MemberServices implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(MemberServer.class.getName());
     private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long NOT_READY_LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** Must not contain the ready line. */
+    private static final String NOT_READY = "not ready to serve clients yet: ";
 
     private final MemberState state;
     private final Replica replica;
@@ -135,22 +139,19 @@ final class MemberServices implements AutoCloseable {
         StopCheck stopCheck =
                 new StopCheck(replica.node(), lifecycle, () -> replica.serving().readiness());
         StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
-        transport.setRequestHandler(
-                stopCheck.answerBefore(
-                        peerReports.answerBefore(
-                                LineageRpc.answerBefore(
-                                        state.spool,
-                                        standbyLeader.answerBefore(
-                                                standbyLeader
-                                                        .probes()
-                                                        .answerBefore(
-                                                                LostEntriesRpc.answerBefore(
-                                                                        replica.historyAlarms(),
-                                                                        leaseRenewals
-                                                                                ::handlePeerRequest)))))));
+        PeerRpcHandler calls = leaseRenewals::handlePeerRequest;
+        calls = LostEntriesRpc.answerBefore(replica.historyAlarms(), calls);
+        calls = standbyLeader.answerBefore(standbyLeader.probes().answerBefore(calls));
+        calls = peerReports.answerBefore(LineageRpc.answerBefore(state.spool, calls));
+        transport.setRequestHandler(stopCheck.answerBefore(calls));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
         services = services(config, lifecycle, timeout, stopCheck, standbyLeader);
-        backup = ContinuousBackup.of(config, lifecycle, state, replica, () -> ready);
+        ContinuousBackupConfig target = config.continuousBackup();
+        backup =
+                target == null
+                        ? null
+                        : new ContinuousBackup(
+                                target, config.dataDir(), lifecycle, state, replica, () -> ready);
         DurationHistogram walWriteLatency = measureWalWrites(replica.node());
         AdmissionController admission = new AdmissionController(replica.tracker()::isOverloaded);
         state.machine.readLingerFrom(admission::lingerNanos);
@@ -262,12 +263,11 @@ final class MemberServices implements AutoCloseable {
                 replica,
                 admission,
                 walWriteLatency,
-                store::refresh,
+                store,
                 List.of(
                         replica.counters()::write,
                         state.watches::write,
                         peers::write,
-                        store::write,
                         new CertificateMetrics(config.security())::write,
                         new MemoryMetrics(
                                         state.budget,
@@ -277,7 +277,6 @@ final class MemberServices implements AutoCloseable {
                                                         + peers.queuedBytes())
                                 ::write,
                         new BackupMetrics(this::backupStatus)::write,
-                        new StandbyMetrics(replica.standby().follower()::status)::write,
                         services::writeMetrics));
     }
 
@@ -286,7 +285,7 @@ final class MemberServices implements AutoCloseable {
     }
 
     private @Nullable BackupStatus backupStatus() {
-        return backup == null ? null : backup.status();
+        return backup == null ? null : backup.uploader().status();
     }
 
     private static DurationHistogram measureWalWrites(NodeRuntime<?> node) {
@@ -325,14 +324,14 @@ final class MemberServices implements AutoCloseable {
                 state.tokens.markCaughtUp();
                 ready = true;
                 updateHealth();
-                housekeeping.announceReady();
+                announceReady();
                 return true;
             }
             if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
                 lastLogNanos = System.nanoTime();
                 Readiness readiness = replica.serving().readiness();
                 String message =
-                        ReadyLog.NOT_READY
+                        NOT_READY
                                 + (readiness.isReady()
                                         ? "its name and client URLs are not published"
                                         : readiness.reason());
@@ -342,6 +341,18 @@ final class MemberServices implements AutoCloseable {
             LockSupport.parkNanos(READY_POLL_NANOS);
         }
         return false;
+    }
+
+    /** Logs etcd's ready line, which tools wait for, once the member serves keys. */
+    private void announceReady() {
+        Runnable announce = () -> LOG.log(Level.INFO, "ready to serve client requests");
+        String missing = replica.standby().missingCopy();
+        if (missing == null) {
+            announce.run();
+        } else {
+            LOG.log(Level.INFO, NOT_READY + missing);
+            CompletableFuture<?> _ = housekeeping.awaitFirstCopy().thenRun(announce);
+        }
     }
 
     private void followReadiness() {

@@ -3,7 +3,6 @@ package io.jangada.server.member;
 import io.jangada.node.Readiness;
 import io.jangada.node.Readiness.Cause;
 import io.jangada.node.internal.driver.ReadinessListener;
-import io.jangada.node.internal.runtime.Agent;
 import io.jangada.server.etcd.state.ServingState;
 import io.jangada.server.etcd.state.ServingTracker;
 
@@ -15,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * Logs when a member's readiness is lost and regained. A loss wakes it, and it then polls, because
  * the grace periods end with time.
  */
-final class ReadinessMonitor implements Agent {
+final class ReadinessMonitor {
     private static final System.Logger LOG = System.getLogger(ReadinessMonitor.class.getName());
 
     /** Corrects the health after a loss that was too short for a tick of the node to see. */
@@ -26,7 +25,7 @@ final class ReadinessMonitor implements Agent {
     private final ServingTracker tracker;
     private final BooleanSupplier wasReady;
     private final Runnable afterPoll;
-    private boolean ready;
+
     private Cause logged = Cause.NONE;
 
     /**
@@ -53,20 +52,12 @@ final class ReadinessMonitor implements Agent {
         };
     }
 
-    @Override
-    public boolean doWork() {
+    long runTurn() {
         ServingState state = tracker.observe();
-        ready = state.isReady() && !tracker.isStarting();
+        boolean ready = state.isReady() && !tracker.isStarting();
         afterPoll.run();
         log(state);
-        return false;
-    }
-
-    @Override
-    public long patience(long usual) {
-        return Math.min(
-                usual,
-                TimeUnit.MILLISECONDS.toNanos(ready ? READY_POLL_MILLIS : NOT_READY_POLL_MILLIS));
+        return TimeUnit.MILLISECONDS.toNanos(ready ? READY_POLL_MILLIS : NOT_READY_POLL_MILLIS);
     }
 
     /** An election and a stop have log lines of their own. */

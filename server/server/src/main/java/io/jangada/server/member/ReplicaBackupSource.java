@@ -1,5 +1,7 @@
 package io.jangada.server.member;
 
+import static io.jangada.server.schedule.BackgroundJobs.UNTIL_WOKEN;
+
 import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
 import io.jangada.backup.archive.timeline.HashFile;
@@ -11,9 +13,6 @@ import io.jangada.frontend.memory.Reservation;
 import io.jangada.kv.History;
 import io.jangada.node.ImageOutcome;
 import io.jangada.node.ReadOutcome;
-import io.jangada.node.internal.member.NodeRuntime;
-import io.jangada.node.internal.runtime.Agent;
-import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
 import io.jangada.raft.Status;
@@ -31,6 +30,7 @@ import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** Gives the continuous backup what it needs of a running member. */
@@ -60,37 +60,20 @@ final class ReplicaBackupSource implements BackupSource {
         this.memory = state.memory.newClient();
     }
 
-    NodeRuntime<?> node() {
-        return replica.node();
-    }
-
-    Clock clock() {
-        return state.clock;
-    }
-
     /**
-     * Returns an agent that closes a snapshot which keeps too much compacted history. The thread
-     * that writes the snapshot cannot, since it may be stuck in the target.
+     * Returns a turn that closes a snapshot which keeps too much compacted history. The thread that
+     * writes the snapshot cannot, since it may be stuck in the target.
      */
-    Agent snapshotLimit(Runnable wake) {
+    LongSupplier snapshotLimit(Runnable wake) {
         onSnapshotTaken = wake;
-        return new Agent() {
-            @Override
-            public boolean doWork() {
-                OpenSnapshot snapshot = open;
-                if (snapshot != null && snapshot.isOverLimit()) {
-                    snapshot.abort(BackupDiskLimit.REASON);
-                }
-                return false;
+        return () -> {
+            OpenSnapshot snapshot = open;
+            if (snapshot != null && snapshot.isOverLimit()) {
+                snapshot.abort(BackupDiskLimit.REASON);
             }
-
-            @Override
-            public long patience(long usual) {
-                OpenSnapshot snapshot = open;
-                return snapshot == null || snapshot.abortReason != null
-                        ? usual
-                        : Math.min(usual, LIMIT_CHECK_NANOS);
-            }
+            return snapshot == null || snapshot.abortReason != null
+                    ? UNTIL_WOKEN
+                    : LIMIT_CHECK_NANOS;
         };
     }
 

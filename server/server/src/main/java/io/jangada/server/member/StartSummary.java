@@ -18,11 +18,7 @@ final class StartSummary {
 
     private StartSummary() {}
 
-    static void log(
-            ServerConfig config,
-            MemoryBudget budget,
-            RecoveryResult.Recovered storage,
-            long quotaBytes) {
+    static void log(ServerConfig config, MemoryBudget budget, RecoveryResult.Recovered storage) {
         Manifest snapshot = storage.snapshot();
         List<String> fields =
                 List.of(
@@ -39,7 +35,7 @@ final class StartSummary {
                         "advertise-peer-urls=" + urls(config.advertisePeerUrls()),
                         "memory-budget-bytes=" + budget.totalBytes(),
                         "max-heap-bytes=" + Runtime.getRuntime().maxMemory(),
-                        "quota-bytes=" + quotaBytes,
+                        "quota-bytes=" + config.quotaBytes(),
                         "term=" + storage.hardState().currentTerm(),
                         "snapshot-index=" + (snapshot == null ? 0 : snapshot.index()),
                         "recovered-index=" + storage.log().last());

@@ -21,10 +21,7 @@ final class ClientVersionCounters {
     private static final AsciiString UNKNOWN = AsciiString.cached("unknown");
     private static final AsciiString OTHER = AsciiString.cached("other");
 
-    private static final class Requests {
-        private final LongAdder unary = new LongAdder();
-        private final LongAdder streams = new LongAdder();
-    }
+    private record Requests(LongAdder unary, LongAdder streams) {}
 
     private final ConcurrentHashMap<AsciiString, Requests> versions = new ConcurrentHashMap<>();
 
@@ -37,7 +34,8 @@ final class ClientVersionCounters {
 
     private Requests add(AsciiString version) {
         boolean room = versions.size() < VERSIONS_MAX && version.length() <= LENGTH_MAX;
-        return versions.computeIfAbsent(room ? version : OTHER, _ -> new Requests());
+        return versions.computeIfAbsent(
+                room ? version : OTHER, _ -> new Requests(new LongAdder(), new LongAdder()));
     }
 
     void write(PrometheusWriter out) {
@@ -46,13 +44,9 @@ final class ClientVersionCounters {
                 "The total number of client requests per client version.");
         new TreeMap<>(versions)
                 .forEach((version, requests) -> {
-                    write(version, "stream", requests.streams, out);
-                    write(version, "unary", requests.unary, out);
+                    String name = labels("client_api_version", version.toString()) + ",";
+                    out.sample(name + labels("type", "stream"), requests.streams.sum());
+                    out.sample(name + labels("type", "unary"), requests.unary.sum());
                 });
-    }
-
-    private static void write(
-            AsciiString version, String type, LongAdder count, PrometheusWriter out) {
-        out.sample(labels("client_api_version", version.toString(), "type", type), count.sum());
     }
 }

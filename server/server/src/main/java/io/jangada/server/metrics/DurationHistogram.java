@@ -23,16 +23,12 @@ public final class DurationHistogram {
      */
     public record Totals(List<Double> boundsSeconds, List<Long> counts, long sumNanos) {}
 
-    private DurationHistogram(double... boundsSeconds) {
+    /** Creates buckets with the given ascending upper bounds in seconds, and an overflow bucket. */
+    DurationHistogram(double... boundsSeconds) {
         this.boundsSeconds = boundsSeconds;
         this.boundsNanos =
                 Arrays.stream(boundsSeconds).mapToLong(bound -> Math.round(bound * 1e9)).toArray();
         this.counts = new AtomicLongArray(boundsSeconds.length + 1);
-    }
-
-    /** Creates buckets with the given ascending upper bounds in seconds, and an overflow bucket. */
-    public static DurationHistogram withBounds(double... boundsSeconds) {
-        return new DurationHistogram(boundsSeconds.clone());
     }
 
     /**

@@ -42,7 +42,7 @@ public final class GrpcMethodCounters implements CallObserver {
 
     /** Uses the default buckets of Prometheus, as etcd does. */
     final DurationHistogram latency =
-            DurationHistogram.withBounds(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10);
+            new DurationHistogram(0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10);
 
     /** By the value of the status code. */
     private final AtomicLongArray handled = new AtomicLongArray(Status.Code.values().length);

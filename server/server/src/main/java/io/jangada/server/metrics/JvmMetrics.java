@@ -48,9 +48,10 @@ public final class JvmMetrics {
     }
 
     private static void collections(PrometheusWriter out) {
-        out.beginSummary(
+        out.begin(
                 "jvm_gc_collection_seconds",
-                "Number and duration of garbage collections; with G1 all are pauses.");
+                "Number and duration of garbage collections; with G1 all are pauses.",
+                "summary");
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             String labels = labels("gc", collector.getName());
             out.sample("_count", labels, (double) collector.getCollectionCount());

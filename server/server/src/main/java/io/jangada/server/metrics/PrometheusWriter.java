@@ -52,12 +52,7 @@ public final class PrometheusWriter {
         return begin(name, help, "histogram");
     }
 
-    /** Begins a summary without quantiles, which has a {@code _count} and a {@code _sum} sample. */
-    public PrometheusWriter beginSummary(String name, String help) {
-        return begin(name, help, "summary");
-    }
-
-    private PrometheusWriter begin(String name, String help, String type) {
+    PrometheusWriter begin(String name, String help, String type) {
         metric = name;
         text.append("# HELP ").append(name).append(' ').append(help).append('\n');
         text.append("# TYPE ").append(name).append(' ').append(type).append('\n');

@@ -125,7 +125,7 @@ public record HealthEndpoints(Replica replica, MemberMetrics metrics, RouteHandl
                     }
                 };
         CompletableFuture<?> _ =
-                metrics.refresh().get().thenRun(() -> exchange.eventLoop().execute(respond));
+                metrics.store().refresh().thenRun(() -> exchange.eventLoop().execute(respond));
     }
 
     private void metrics(HttpExchange exchange) {

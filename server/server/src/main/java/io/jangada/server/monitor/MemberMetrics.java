@@ -4,11 +4,12 @@ import static io.jangada.server.metrics.PrometheusWriter.labels;
 
 import io.jangada.frontend.admission.AdmissionController;
 import io.jangada.node.FollowerStatus;
+import io.jangada.node.NodeMetrics;
 import io.jangada.node.Readiness;
 import io.jangada.node.Stats;
+import io.jangada.node.session.SessionStats;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
-import io.jangada.server.etcd.session.SessionMetrics;
 import io.jangada.server.etcd.state.HistoryAlarms;
 import io.jangada.server.etcd.state.MemberHealth;
 import io.jangada.server.etcd.state.ReadinessText;
@@ -17,27 +18,28 @@ import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.JvmMetrics;
 import io.jangada.server.metrics.PrometheusWriter;
+import io.jangada.standby.follow.StandbyStatus;
+import io.jangada.standby.follow.StandbyStatus.State;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Renders a member's {@code /metrics} page, under etcd's metric names where they exist. It counts
  * nothing itself, and reads every value at the time of the scrape.
  *
  * @param walWriteLatency the latency of write-ahead log writes, including their fsync
- * @param refresh precedes a scrape, and reads the values that may block
+ * @param store is refreshed before a scrape, because its values may block
  * @param otherSources components that write their own metrics
  */
 public record MemberMetrics(
         Replica replica,
         AdmissionController admission,
         DurationHistogram walWriteLatency,
-        Supplier<CompletableFuture<?>> refresh,
+        StoreMetrics store,
         List<Consumer<PrometheusWriter>> otherSources) {
 
     /** Returns all metrics in the Prometheus text format. */
@@ -50,12 +52,14 @@ public record MemberMetrics(
         writeFollowers(out);
         writeHealth(out);
         writeHistoryAlarms(out);
-        RepairMetrics.write(replica.node().metrics(), out);
+        writeRepairs(replica.node().metrics(), out);
+        writeStandby(replica.standby().follower().status(), out);
+        store.write(out);
         out.gauge(
                 "jangada_corrupt_alarm",
                 "Whether this member has raised the CORRUPT alarm, and so serves no clients.",
                 replica.isCorrupt() ? 1 : 0);
-        SessionMetrics.write(replica.node().sessionStats(), out);
+        writeSessions(replica.node().sessionStats(), out);
         out.histogram(
                 "etcd_disk_wal_fsync_duration_seconds",
                 "The latency distributions of fsync called by WAL.",
@@ -172,6 +176,87 @@ public record MemberMetrics(
                     labels("kind", kind.name().toLowerCase(Locale.ROOT)),
                     raised.stream().anyMatch(alarm -> alarm.kind() == kind) ? 1 : 0);
         }
+    }
+
+    private static void writeSessions(SessionStats stats, PrometheusWriter out) {
+        out.gauge("jangada_sessions", "Number of open client sessions.", stats.sessions());
+        out.gauge(
+                "jangada_session_requests",
+                "Number of applied requests that the sessions remember.",
+                stats.requests());
+        out.gauge(
+                "jangada_session_cache_size_in_bytes",
+                "Size of the responses that are cached for retries, in bytes.",
+                stats.cachedBytes());
+        out.counter(
+                "jangada_session_retries_total",
+                "Total number of retries that this member recognized and did not apply again.",
+                stats.retriesAnswered() + stats.responsesUnavailable());
+        out.counter(
+                "jangada_session_cache_misses_total",
+                "Total number of those retries whose response was not cached.",
+                stats.responsesUnavailable());
+        out.counter(
+                "jangada_sessions_expired_total",
+                "Total number of sessions that ended because they were idle.",
+                stats.expired());
+        out.counter(
+                "jangada_sessions_evicted_total",
+                "Total number of sessions that ended because the session table was full.",
+                stats.evicted());
+    }
+
+    /** Damage to the log, its repair, and scrubbing. */
+    private static void writeRepairs(NodeMetrics node, PrometheusWriter out) {
+        out.gauge(
+                "jangada_log_damaged_entries",
+                "Number of entries in this member's log that are damaged and not repaired yet.",
+                node.damagedEntries());
+        out.counter(
+                "jangada_log_damaged_entries_found_total",
+                "Total number of log entries that this member has found damaged.",
+                node.damagedEntriesFound());
+        out.counter(
+                "jangada_log_repaired_entries_total",
+                "Total number of damaged log entries of which this member has stored an intact"
+                        + " copy.",
+                node.entriesRepaired());
+        out.gauge(
+                "jangada_awaits_repair_snapshot",
+                "Whether this member applies nothing until a peer's snapshot repairs its store.",
+                node.awaitsRepairSnapshot() ? 1 : 0);
+        out.counter(
+                "jangada_log_scrubbed_bytes_total",
+                "Total number of bytes of the log that scrubbing has read back.",
+                node.scrubbedBytes());
+        out.counter(
+                "jangada_log_scrub_passes_total",
+                "Total number of complete passes of scrubbing over the log.",
+                node.scrubPasses());
+        out.counter(
+                "jangada_snapshot_failures_total",
+                "Total number of snapshots that the store failed to provide.",
+                node.snapshotFailures());
+    }
+
+    /** Only a cluster that is or was a standby has these. */
+    private static void writeStandby(StandbyStatus status, PrometheusWriter out) {
+        if (status.state() == State.NONE) {
+            return;
+        }
+        out.beginGauge(
+                "jangada_standby_state", "1 for the state of the standby, as this member sees it.");
+        for (State state : EnumSet.complementOf(EnumSet.of(State.NONE))) {
+            out.sample(labels("state", state.word()), state == status.state() ? 1 : 0);
+        }
+        out.gauge(
+                        "jangada_standby_lag_seconds",
+                        "How long ago the source had nothing that the standby lacks now.",
+                        status.lagMillis() / 1e3)
+                .gauge(
+                        "jangada_standby_lag_revisions",
+                        "The source's known revisions that the standby lacks.",
+                        status.state() == State.PROMOTED ? 0 : status.lagRevisions());
     }
 
     /** Only the leader has samples. */

@@ -7,6 +7,8 @@ import io.jangada.node.internal.thread.Pool;
 import io.jangada.node.internal.thread.Scheduler;
 import io.jangada.node.internal.thread.WakeSignal;
 
+import org.jspecify.annotations.Nullable;
+
 import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 
 /**
  * The {@link Agent}s of a member whose failure does not stop it. A turn that throws is logged and
@@ -24,6 +27,9 @@ import java.util.concurrent.TimeoutException;
  * turn, so it delays no other agent.
  */
 public final class BackgroundJobs implements AutoCloseable {
+    /** What a turn returns when only a wake should bring the next. */
+    public static final long UNTIL_WOKEN = Long.MAX_VALUE;
+
     private static final System.Logger LOG = System.getLogger(BackgroundJobs.class.getName());
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long CLOSE_TIMEOUT_SECONDS = 5;
@@ -73,12 +79,24 @@ public final class BackgroundJobs implements AutoCloseable {
 
         /** Gives the agent its first turn, unless the jobs are closed. */
         public void start(Agent agent) {
+            repeat(
+                    () -> agent.doWork() ? 0 : agent.patience(UNTIL_WOKEN),
+                    agent instanceof AutoCloseable resource ? resource : null);
+        }
+
+        /** Like {@link #start}, for a turn that returns the nanoseconds until the next. */
+        public void repeat(LongSupplier turn) {
+            repeat(turn, null);
+        }
+
+        /** Also closes {@code resource} after the last turn. */
+        public void repeat(LongSupplier turn, @Nullable AutoCloseable resource) {
             synchronized (BackgroundJobs.this) {
                 if (closed) {
                     return;
                 }
-                Job job = new Job(this, agent);
-                if (agent instanceof AutoCloseable) {
+                Job job = new Job(this, turn, resource);
+                if (resource != null) {
                     closeable.add(job);
                 }
                 if (blocking) {
@@ -97,13 +115,15 @@ public final class BackgroundJobs implements AutoCloseable {
 
     private final class Job implements Agent {
         private final Slot slot;
-        private final Agent agent;
+        private final LongSupplier turn;
+        private final @Nullable AutoCloseable resource;
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
         private long idleNanos;
 
-        Job(Slot slot, Agent agent) {
+        Job(Slot slot, LongSupplier turn, @Nullable AutoCloseable resource) {
             this.slot = slot;
-            this.agent = agent;
+            this.turn = turn;
+            this.resource = resource;
         }
 
         @Override
@@ -113,7 +133,7 @@ public final class BackgroundJobs implements AutoCloseable {
                 return false;
             }
             try {
-                idleNanos = agent.doWork() ? 0 : agent.patience(Long.MAX_VALUE);
+                idleNanos = Math.max(0, turn.getAsLong());
             } catch (RuntimeException | Error fault) {
                 LOG.log(Level.ERROR, slot.name + " failed", fault);
                 idleNanos = RETRY_NANOS;
@@ -128,7 +148,7 @@ public final class BackgroundJobs implements AutoCloseable {
 
         private void end() {
             try {
-                if (!ended.isDone() && agent instanceof AutoCloseable resource) {
+                if (!ended.isDone() && resource != null) {
                     resource.close();
                 }
             } catch (Exception fault) {
