@@ -1,8 +1,9 @@
 package io.jangada.server.etcd.activity;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -13,8 +14,7 @@ import java.util.Map;
  */
 final class SpaceSaving<T> {
     private final int capacity;
-    private final Map<T, Counter<T>> byItem = new HashMap<>();
-    private final List<Counter<T>> counters = new ArrayList<>();
+    private final Map<T, Estimate<T>> counters = new LinkedHashMap<>();
 
     /** The most that an item without a counter can weigh. */
     private long evictedWeight;
@@ -24,84 +24,53 @@ final class SpaceSaving<T> {
      *
      * @param extra the sum of a second measure, since the item got its counter
      */
-    record Estimate<T>(T item, long weight, long extra, long error) {}
+    record Estimate<T>(T item, long weight, long extra, long error) {
+        long upperBound() {
+            return weight + error;
+        }
+    }
 
     /**
      * @param unlistedMax the most that any other item can weigh
      */
     record Ranking<T>(List<Estimate<T>> heaviest, long unlistedMax) {}
 
-    private static final class Counter<T> {
-        final T item;
-        final long error;
-        long weight;
-        long extra;
-
-        Counter(T item, long error) {
-            this.item = item;
-            this.error = error;
-        }
-
-        long upperBound() {
-            return weight + error;
-        }
-    }
-
     SpaceSaving(int capacity) {
         this.capacity = capacity;
     }
 
     void add(T item, long weight, long extra) {
-        Counter<T> counter = byItem.get(item);
-        if (counter == null) {
-            if (weight == 0 && (extra == 0 || counters.size() == capacity)) {
-                return;
+        Estimate<T> old = counters.get(item);
+        boolean isFull = counters.size() == capacity;
+        if (old != null) {
+            counters.put(
+                    item,
+                    new Estimate<>(old.item, old.weight + weight, old.extra + extra, old.error));
+        } else if (weight != 0 || (extra != 0 && !isFull)) {
+            if (isFull) {
+                evictLightest();
             }
-            counter = newCounter(item);
+            counters.put(item, new Estimate<>(item, weight, extra, evictedWeight));
         }
-        counter.weight += weight;
-        counter.extra += extra;
-    }
-
-    private Counter<T> newCounter(T item) {
-        if (counters.size() == capacity) {
-            evictLightest();
-        }
-        Counter<T> counter = new Counter<>(item, evictedWeight);
-        counters.add(counter);
-        byItem.put(item, counter);
-        return counter;
     }
 
     /** A scan of so few counters is cheap, and unlike a heap it costs frequent items nothing. */
     private void evictLightest() {
-        int lightest = 0;
-        evictedWeight = Long.MAX_VALUE;
-        for (int i = 0; i < counters.size(); i++) {
-            long bound = counters.get(i).upperBound();
-            if (bound < evictedWeight) {
-                evictedWeight = bound;
-                lightest = i;
-            }
-        }
-        byItem.remove(counters.get(lightest).item);
-        counters.set(lightest, counters.getLast());
-        counters.removeLast();
+        Estimate<T> lightest =
+                Collections.min(counters.values(), Comparator.comparingLong(Estimate::upperBound));
+        evictedWeight = lightest.upperBound();
+        counters.remove(lightest.item);
     }
 
     /** Returns up to {@code limit} items, ordered by the weight that they are known to have. */
     Ranking<T> rank(int limit) {
-        List<Counter<T>> sorted = new ArrayList<>(counters);
+        List<Estimate<T>> sorted = new ArrayList<>(counters.values());
         sorted.sort(Comparator.comparingLong(counter -> -counter.weight));
-        List<Estimate<T>> heaviest = new ArrayList<>();
-        long unlistedMax = evictedWeight;
-        for (Counter<T> each : sorted) {
-            if (heaviest.size() < limit) {
-                heaviest.add(new Estimate<>(each.item, each.weight, each.extra, each.error));
-            } else {
-                unlistedMax = Math.max(unlistedMax, each.upperBound());
-            }
-        }
-        return new Ranking<>(heaviest, unlistedMax);
+        long unlistedMax =
+                sorted.stream()
+                        .skip(limit)
+                        .mapToLong(Estimate::upperBound)
+                        .reduce(evictedWeight, Math::max);
+        return new Ranking<>(sorted.stream().limit(limit).toList(), unlistedMax);
     }
 }
