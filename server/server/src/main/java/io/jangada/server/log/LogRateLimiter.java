@@ -2,8 +2,6 @@ package io.jangada.server.log;
 
 import ch.qos.logback.classic.Level;
 
-import io.jangada.node.internal.log.LogLimiter;
-
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -27,29 +25,28 @@ final class LogRateLimiter {
     private static final int COMPARED_CHARACTERS_MAX = 256;
 
     private static final class Budget {
-        private final LogLimiter lines;
+        private int linesLeft;
+        private long suppressed;
         private LogLine last;
 
         Budget(int linesMax, LogLine first) {
-            this.lines = LogLimiter.forOneWindow(linesMax);
+            this.linesLeft = linesMax;
             this.last = first;
         }
 
         boolean take(LogLine line) {
-            if (lines.tryAcquire()) {
+            if (linesLeft > 0) {
+                linesLeft--;
                 return true;
             }
+            suppressed++;
             last = line;
             return false;
         }
 
         LogLine summary(String what) {
-            String text =
-                    "suppressed "
-                            + lines.takeSuppressed()
-                            + what
-                            + "; the last was: "
-                            + last.text();
+            String text = "suppressed " + suppressed + what + "; the last was: " + last.text();
+            suppressed = 0;
             return LogLine.now(last.level(), last.logger(), text);
         }
     }
@@ -83,12 +80,12 @@ final class LogRateLimiter {
     /** Starts the next window and returns one summary for each limit that was exceeded. */
     synchronized List<LogLine> endWindow() {
         List<LogLine> summaries = new ArrayList<>();
-        similar.values().removeIf(budget -> budget.lines.suppressed() == 0);
+        similar.values().removeIf(budget -> budget.suppressed == 0);
         for (Budget budget : similar.values()) {
             summaries.add(budget.summary(" similar lines"));
         }
         for (Budget budget : loggers.values()) {
-            if (budget.lines.suppressed() > 0) {
+            if (budget.suppressed > 0) {
                 summaries.add(budget.summary(" lines"));
             }
         }

@@ -21,13 +21,6 @@ public final class LoggingOutputStream extends OutputStream {
     }
 
     @Override
-    public synchronized void write(byte[] bytes, int offset, int length) {
-        for (int i = 0; i < length; i++) {
-            write(bytes[offset + i]);
-        }
-    }
-
-    @Override
     public synchronized void write(int value) {
         if (value != '\n') {
             if (line.size() < LogLine.CHARACTERS_MAX) {

@@ -23,11 +23,6 @@ public final class LogLimiter {
         this.nanoClock = nanoClock;
     }
 
-    /** A limiter whose window never ends, for an owner that replaces it. */
-    public static LogLimiter forOneWindow(int lines) {
-        return new LogLimiter(lines, Duration.ofNanos(1), () -> 0);
-    }
-
     /** Returns whether a line may be logged now, and counts it as logged or as suppressed. */
     public synchronized boolean tryAcquire() {
         if (!hasRoom()) {
