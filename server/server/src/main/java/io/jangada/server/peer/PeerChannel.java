@@ -64,7 +64,6 @@ final class PeerChannel implements PeerConnection {
 
     private @Nullable PeerClientHandler handler;
     private boolean started;
-    private boolean connected;
 
     /** Why no call can start any more; null while calls can. */
     private @Nullable Status failure;
@@ -145,7 +144,7 @@ final class PeerChannel implements PeerConnection {
     }
 
     void openWaitingCalls() {
-        while (connected && handler != null && handler.canOpenStream() && !waiting.isEmpty()) {
+        while (handler != null && handler.canOpenStream() && !waiting.isEmpty()) {
             waiting.removeFirst().open(handler);
         }
     }
@@ -227,7 +226,6 @@ final class PeerChannel implements PeerConnection {
     }
 
     void onConnected() {
-        connected = true;
         untried.clear();
         openWaitingCalls();
     }
@@ -236,16 +234,11 @@ final class PeerChannel implements PeerConnection {
     boolean tryDrain(PeerClientHandler old) {
         if (old == handler && draining.size() < DRAINING_CONNECTIONS_MAX) {
             draining.add(old);
-            becomeIdle();
+            handler = null;
+            started = false;
             connectIfNeeded();
         }
         return draining.contains(old);
-    }
-
-    private void becomeIdle() {
-        handler = null;
-        started = false;
-        connected = false;
     }
 
     void onClosed(PeerClientHandler closed, Status reason) {
@@ -266,7 +259,7 @@ final class PeerChannel implements PeerConnection {
     private void onDisconnected(Status reason) {
         handler = null;
         if (failure != null || untried.isEmpty()) {
-            becomeIdle();
+            started = false;
             failWaitingCalls(reason);
             checkTermination();
         } else if (tls == null) {

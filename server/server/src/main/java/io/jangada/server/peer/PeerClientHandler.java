@@ -28,7 +28,8 @@ final class PeerClientHandler extends PeerHttp2Handler {
 
     /** Whether the peer's limit of concurrent calls allows another. */
     boolean canOpenStream() {
-        return socket.isActive()
+        return established
+                && socket.isActive()
                 && !connection().goAwayReceived()
                 && connection().local().canOpenStream();
     }

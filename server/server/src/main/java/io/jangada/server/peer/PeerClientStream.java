@@ -50,17 +50,19 @@ final class PeerClientStream extends PeerStream implements OutboundStream {
         timeout = executor.schedule(() -> end(LATE, new Headers()), timeoutNanos);
     }
 
-    void open(PeerClientHandler handler) {
+    void open(PeerClientHandler connection) {
         if (timeout != null) {
             long millis = timeout.getDelay(TimeUnit.MILLISECONDS) + 1;
             headers.add("grpc-timeout", Math.clamp(millis, 1, TIMEOUT_MILLIS_MAX) + "m");
         }
-        handler.openStream(this);
+        connection.openStream(this);
         startReading();
         writeHeaders(headers, false);
         if (request != null) {
             writeMessage(new StreamMessage.Encoded(request), /* flush= */ false);
-            halfClose();
+            if (!ended) {
+                connection.halfClose(id);
+            }
         }
         flush();
     }
@@ -102,7 +104,7 @@ final class PeerClientStream extends PeerStream implements OutboundStream {
 
     @Override
     void onReady() {
-        if (!hasEnded() && listener instanceof StreamOpener opener) {
+        if (!ended && listener instanceof StreamOpener opener) {
             opener.onReady();
         }
     }
@@ -111,21 +113,22 @@ final class PeerClientStream extends PeerStream implements OutboundStream {
     void onFailure(Status status) {
         // A peer on grpc-java resets the stream at the deadline, which may precede the timer here.
         boolean late = timeout != null && timeout.getDelay(TimeUnit.NANOSECONDS) <= 0;
-        end(late ? LATE : status, new Headers());
+        super.onFailure(late ? LATE : status);
     }
 
-    private void end(Status status, Headers received) {
-        if (!markEnded()) {
-            return;
-        }
+    @Override
+    void onEnded() {
         if (timeout != null) {
             timeout.cancel(false);
         }
         channel.dequeue(this);
-        // The current read or write may still close the stream, which then needs no reset.
-        executor.executeLater(() -> {
-            reset();
-            listener.onClosed(status, received);
-        });
+    }
+
+    /** The read or write that ended the stream may have closed it, which then needs no reset. */
+    @Override
+    void finish(Status status, Headers received) {
+        if (handler != null) {
+            handler.cancel(id);
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.server.peer;
 import io.grpc.Status;
 import io.jangada.frontend.log.TlsHandshakeLog;
 import io.jangada.frontend.log.UserText;
+import io.jangada.node.internal.log.LogLimiter;
 import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -12,14 +13,15 @@ import io.netty.handler.codec.http2.Http2Exception;
 
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.time.Duration;
 
 /** The last handler of an inbound peer connection, which logs an error and closes the socket. */
 final class PeerErrorHandler extends ChannelInboundHandlerAdapter {
     private static final System.Logger LOG = System.getLogger(PeerErrorHandler.class.getName());
-    private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
-    private static final AtomicLong NEXT_LOG_NANOS = new AtomicLong(System.nanoTime());
+
+    /** Any host that reaches the port can cause any number of errors (T7). */
+    private static final LogLimiter LIMITER =
+            new LogLimiter(1, Duration.ofSeconds(1), System::nanoTime);
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
@@ -39,16 +41,9 @@ final class PeerErrorHandler extends ChannelInboundHandlerAdapter {
             LOG.log(Level.ERROR, line, error);
         } else if (error instanceof IOException) {
             LOG.log(Level.DEBUG, line, error);
-        } else if (tryTakeLogTurn()) {
+        } else if (LIMITER.tryAcquire()) {
             LOG.log(Level.INFO, line + ": " + UserText.quote(ExceptionMessages.describe(error)));
         }
-    }
-
-    /** Any host that reaches the port can cause any number of errors (T7). */
-    private static boolean tryTakeLogTurn() {
-        long now = System.nanoTime();
-        long due = NEXT_LOG_NANOS.get();
-        return now - due >= 0 && NEXT_LOG_NANOS.compareAndSet(due, now + LOG_INTERVAL_NANOS);
     }
 
     /** Logs an error that no peer can cause, and returns the status for its call. */

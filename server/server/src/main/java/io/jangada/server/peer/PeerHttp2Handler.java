@@ -64,12 +64,14 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
     /** Counts the reads, because one DATA frame may take seconds on a slow link. */
     final ChunkCounter chunks = new ChunkCounter();
 
+    /** Whether the peer's first SETTINGS frame has arrived. */
+    boolean established;
+
     private @Nullable ChannelHandlerContext context;
     private @Nullable Future<?> keepAlive;
     private @Nullable Status failure;
     private long lastReadNanos;
     private boolean pinged;
-    private boolean established;
     private boolean trusted;
 
     PeerHttp2Handler(
@@ -85,7 +87,6 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
         this.executor = executor;
     }
 
-    /** The peer's first SETTINGS frame has arrived. */
     abstract void onEstablished();
 
     /** The socket has closed, and all streams have ended. */
@@ -125,10 +126,6 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
     final void addStream(int id, PeerStream stream) {
         streams.put(id, stream);
         stream.attach(this, id);
-    }
-
-    final boolean hasStream(int id) {
-        return streams.containsKey(id);
     }
 
     /** Allows the large buffers that an unverified connection must not get. */
@@ -216,7 +213,7 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
             boolean outbound,
             Throwable cause,
             Http2Exception.StreamException error) {
-        if (hasStream(error.streamId()) || error.error() != Http2Error.STREAM_CLOSED) {
+        if (streams.containsKey(error.streamId()) || error.error() != Http2Error.STREAM_CLOSED) {
             endStream(error.streamId(), PeerErrorHandler.toStatus(cause));
             super.onStreamError(failed, outbound, cause, error);
         }
@@ -245,19 +242,8 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
     }
 
     final void halfClose(int id) {
-        var _ =
-                encoder()
-                        .writeData(
-                                context(),
-                                id,
-                                Unpooled.EMPTY_BUFFER,
-                                0,
-                                true,
-                                context().newPromise());
-    }
-
-    final void flush() {
-        flush(context());
+        ChannelPromise written = context().newPromise();
+        var _ = encoder().writeData(context(), id, Unpooled.EMPTY_BUFFER, 0, true, written);
     }
 
     final void cancel(int id) {
@@ -266,6 +252,10 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
             flush();
         }
         endStream(id, Status.CANCELLED);
+    }
+
+    final void flush() {
+        flush(context());
     }
 
     /** Returns received bytes to the stream's flow control window. */
@@ -297,6 +287,9 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
             }
         }
 
+        /** May add the stream that the headers are then passed to. */
+        void beforeHeaders(int id, Http2Headers headers) {}
+
         /** Netty reports all headers through this overload. */
         @Override
         public void onHeadersRead(
@@ -308,6 +301,7 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
                 boolean exclusive,
                 int padding,
                 boolean endOfStream) {
+            beforeHeaders(id, headers);
             PeerStream stream = streams.get(id);
             if (stream != null) {
                 stream.receiveHeaders(headers, endOfStream);

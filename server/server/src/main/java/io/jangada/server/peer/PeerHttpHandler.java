@@ -23,26 +23,18 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<Object> {
     private final Reservation memory;
     private boolean responded;
 
-    private PeerHttpHandler(PeerEndpoints endpoints, Reservation memory) {
+    PeerHttpHandler(PeerEndpoints endpoints) {
         this.endpoints = endpoints;
-        this.memory = memory;
+        this.memory = endpoints.newReservation();
     }
 
-    /** Takes over the input that passes {@code context}. */
-    static void addAfter(ChannelHandlerContext context, PeerEndpoints endpoints) {
-        Reservation memory = endpoints.newReservation();
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
         var _ = context.channel().closeFuture().addListener(_ -> memory.close());
-        PeerHttpHandler handler = new PeerHttpHandler(endpoints, memory);
-        context.pipeline()
-                .addAfter(context.name(), null, handler)
-                .addAfter(
-                        context.name(),
-                        null,
-                        new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, HEADER_BYTES_MAX));
+        var codec = new HttpServerCodec(LINE_BYTES_MAX, HEADER_BYTES_MAX, HEADER_BYTES_MAX);
+        context.pipeline().addBefore(context.name(), null, codec);
         if (!memory.tryResize(REQUEST_HEAP_BYTES)) {
-            handler.respond(
-                    context.pipeline().context(handler),
-                    PeerEndpoints.error(HttpResponseStatus.SERVICE_UNAVAILABLE));
+            respond(context, PeerEndpoints.error(HttpResponseStatus.SERVICE_UNAVAILABLE));
         }
     }
 

@@ -32,12 +32,11 @@ final class PeerProtocolDetector extends ByteToMessageDecoder {
         if (in.readableBytes() < PREFIX_BYTES) {
             return;
         }
-        if (HTTP1_PREFIXES.contains(
-                in.toString(in.readerIndex(), PREFIX_BYTES, StandardCharsets.US_ASCII))) {
-            PeerHttpHandler.addAfter(context, endpoints);
-        } else {
-            context.pipeline().addAfter(context.name(), null, newHttp2Handler.get());
-        }
-        context.pipeline().remove(this);
+        String prefix = in.toString(in.readerIndex(), PREFIX_BYTES, StandardCharsets.US_ASCII);
+        ChannelHandler next =
+                HTTP1_PREFIXES.contains(prefix)
+                        ? new PeerHttpHandler(endpoints)
+                        : newHttp2Handler.get();
+        context.pipeline().addAfter(context.name(), null, next).remove(this);
     }
 }

@@ -168,21 +168,11 @@ final class PeerServerHandler extends PeerHttp2Handler {
         private int lastStreamId;
 
         @Override
-        public void onHeadersRead(
-                ChannelHandlerContext context,
-                int id,
-                Http2Headers headers,
-                int dependency,
-                short weight,
-                boolean exclusive,
-                int padding,
-                boolean endOfStream) {
+        void beforeHeaders(int id, Http2Headers headers) {
             if (id > lastStreamId && socket.isOpen()) {
                 lastStreamId = id;
                 openCall(id, headers);
             }
-            super.onHeadersRead(
-                    context, id, headers, dependency, weight, exclusive, padding, endOfStream);
         }
 
         @Override

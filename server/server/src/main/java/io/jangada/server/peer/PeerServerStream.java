@@ -21,16 +21,16 @@ import javax.net.ssl.SSLSession;
 /** The called end of a stream. The caller enforces the deadline, by resetting the stream. */
 final class PeerServerStream extends PeerStream implements InboundStream {
     private final PeerServerHandler connection;
-    private final StreamHandler handler;
+    private final StreamHandler method;
     private final @Nullable SocketAddress callerAddress;
     private final @Nullable SSLSession session;
     private boolean opened;
     private boolean accepted;
 
-    PeerServerStream(PeerServerHandler connection, StreamHandler handler, int messageBytesMax) {
+    PeerServerStream(PeerServerHandler connection, StreamHandler method, int messageBytesMax) {
         super(connection.executor, messageBytesMax);
         this.connection = connection;
-        this.handler = handler;
+        this.method = method;
         this.callerAddress = connection.socket.remoteAddress();
         SslHandler tls = connection.socket.pipeline().get(SslHandler.class);
         this.session = tls == null ? null : tls.engine().getSession();
@@ -65,7 +65,7 @@ final class PeerServerStream extends PeerStream implements InboundStream {
     }
 
     private void writeResponseHeaders() {
-        if (!hasEnded()) {
+        if (!ended) {
             accepted = true;
             writeHeaders(PeerHeaders.response(), false);
         }
@@ -97,34 +97,27 @@ final class PeerServerStream extends PeerStream implements InboundStream {
         executor.execute(() -> end(status, trailers));
     }
 
-    private void end(Status status, Headers trailers) {
-        if (!markEnded()) {
-            return;
-        }
+    @Override
+    void onEnded() {
         connection.onCallEnded();
-        // The caller may be the listener itself, or a failed write.
-        executor.executeLater(() -> {
-            writeHeaders(PeerHeaders.trailers(status, trailers, accepted), true);
-            flush();
-            listener.onClosed(status, trailers);
-        });
+    }
+
+    @Override
+    void finish(Status status, Headers trailers) {
+        writeHeaders(PeerHeaders.trailers(status, trailers, accepted), true);
+        flush();
     }
 
     @Override
     void onHeaders(Http2Headers headers, boolean endOfStream) {
         if (!opened) {
             opened = true;
-            listener = handler.onOpened(this, PeerHeaders.parse(headers));
+            listener = method.onOpened(this, PeerHeaders.parse(headers));
         }
     }
 
     @Override
     void onEndOfMessages() {
         listener.onHalfClosed();
-    }
-
-    @Override
-    void onFailure(Status status) {
-        end(status, new Headers());
     }
 }

@@ -3,6 +3,7 @@ package io.jangada.server.peer;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.raft.Bytes;
+import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.StreamMessage;
 import io.jangada.transport.internal.socket.StreamListener;
 import io.netty.buffer.ByteBuf;
@@ -30,15 +31,15 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
     private final Queue<byte[]> undelivered = new ArrayDeque<>();
 
     /** Null before HTTP/2 has opened the stream, and after it has closed it. */
-    private @Nullable PeerHttp2Handler handler;
+    @Nullable PeerHttp2Handler handler;
 
-    private int id;
+    int id;
     private int unconsumedBytes;
     private long unsentBytes;
     private boolean reading;
     private boolean delivering;
     private boolean remoteEnded;
-    private boolean ended;
+    boolean ended;
 
     PeerStream(ConnectionExecutor executor, int messageBytesMax) {
         this.executor = executor;
@@ -50,10 +51,16 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
     /** The other end has sent all its messages, and they are delivered. */
     abstract void onEndOfMessages();
 
-    /**
-     * The stream must end, unless it has already. An exception from the events above leads here.
-     */
-    abstract void onFailure(Status status);
+    /** The stream has ended, perhaps inside a read, a write or a method of its listener. */
+    abstract void onEnded();
+
+    /** Tells the other end. Runs in a task of its own, before the listener is closed. */
+    abstract void finish(Status status, Headers trailers);
+
+    /** Ends the stream, unless it has ended. An exception from the events above leads here. */
+    void onFailure(Status status) {
+        end(status, new Headers());
+    }
 
     void onReady() {}
 
@@ -67,16 +74,18 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
         onFailure(reason);
     }
 
-    /** Drops all further input. Returns false if the stream had ended already. */
-    final boolean markEnded() {
-        boolean first = !ended;
+    /** Drops all further input, and closes the listener later. Only the first call counts. */
+    final void end(Status status, Headers trailers) {
+        if (ended) {
+            return;
+        }
         ended = true;
         undelivered.clear();
-        return first;
-    }
-
-    final boolean hasEnded() {
-        return ended;
+        onEnded();
+        executor.executeLater(() -> {
+            finish(status, trailers);
+            listener.onClosed(status, trailers);
+        });
     }
 
     final void receiveHeaders(Http2Headers headers, boolean endOfStream) {
@@ -205,22 +214,9 @@ abstract sealed class PeerStream permits PeerClientStream, PeerServerStream {
         return handler != null && !ended && unsentBytes < UNSENT_BYTES_MAX;
     }
 
-    final void halfClose() {
-        if (handler != null && !ended) {
-            handler.halfClose(id);
-        }
-    }
-
     final void flush() {
         if (handler != null) {
             handler.flush();
-        }
-    }
-
-    /** Resets the stream, unless HTTP/2 has closed it. */
-    final void reset() {
-        if (handler != null) {
-            handler.cancel(id);
         }
     }
 }

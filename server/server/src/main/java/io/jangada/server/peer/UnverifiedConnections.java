@@ -63,14 +63,15 @@ final class UnverifiedConnections {
         if (connection.bytes + bytes > CONNECTION_BYTES_MAX) {
             evict(connection);
         }
-        while (!connection.released && memory.bytes() + bytes > bytesMax) {
+        while (connections.contains(connection) && memory.bytes() + bytes > bytesMax) {
             evict(connections.getFirst());
         }
-        if (!connection.released) {
-            connection.bytes += bytes;
-            memory.forceResize(memory.bytes() + bytes);
+        if (!connections.contains(connection)) {
+            return false;
         }
-        return !connection.released;
+        connection.bytes += bytes;
+        memory.forceResize(memory.bytes() + bytes);
+        return true;
     }
 
     private void evict(Connection connection) {
@@ -80,7 +81,6 @@ final class UnverifiedConnections {
 
     private synchronized void release(Connection connection) {
         if (connections.remove(connection)) {
-            connection.released = true;
             memory.forceResize(memory.bytes() - connection.bytes);
         }
     }
@@ -90,7 +90,6 @@ final class UnverifiedConnections {
 
         // Guarded by the enclosing object.
         long bytes;
-        boolean released;
 
         Connection(Channel channel) {
             this.channel = channel;

@@ -13,13 +13,11 @@ import io.jangada.raft.Malformed;
 import io.jangada.raft.ServerId;
 import io.jangada.transport.Address;
 import io.jangada.transport.TransportLimits;
-import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.EncodedFrame;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.handshake.HelloExchange;
-import io.jangada.transport.internal.handshake.RateLimitedLog;
 import io.jangada.transport.internal.handshake.RefusalTrailers;
 import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.socket.GrpcVersions;
@@ -63,7 +61,7 @@ public final class OutboundConnection {
     /** The most that waits for the first stream. It is not charged to the host's budget yet. */
     private static final int EARLY_BYTES_MAX = 8 << 10;
 
-    private final TransportSettings settings;
+    private final PeerTransport transport;
     private final TransportLimits limits;
     final ServerId peer;
     final ConnectionType type;
@@ -71,11 +69,10 @@ public final class OutboundConnection {
     private final Handshake handshake;
     private final Receiver receiver;
     final PeerCounters counters;
-    private final RateLimitedLog warnings;
     private final TransportHost host;
     private final TransportLoops loops;
     private final ScheduledExecutorService socketLoop;
-    private final SendQueue queue;
+    final SendQueue queue;
 
     /** See {@link io.jangada.transport.internal.socket.TransportSockets#isShared}. */
     private final boolean shared;
@@ -104,29 +101,24 @@ public final class OutboundConnection {
     // Read by every sender.
     private volatile boolean refused;
 
-    public OutboundConnection(
-            TransportSettings settings,
-            ServerId peer,
-            ConnectionType type,
+    OutboundConnection(
+            PeerTransport transport,
             HelloExchange helloExchange,
             Receiver receiver,
-            PeerCounters counters,
-            RateLimitedLog warnings,
-            TransportHost host,
-            TransportLoops loops) {
-        this.settings = settings;
-        this.limits = settings.limits();
+            ServerId peer,
+            ConnectionType type) {
+        this.transport = transport;
+        this.limits = transport.settings.limits();
         this.peer = peer;
         this.type = type;
         this.helloExchange = helloExchange;
         this.handshake = helloExchange.handshake();
         this.receiver = receiver;
-        this.counters = counters;
-        this.warnings = warnings;
-        this.host = host;
-        this.loops = loops;
+        this.counters = transport.counters(peer);
+        this.host = transport.host;
+        this.loops = transport.loops;
         this.socketLoop = loops.socketLoop(type);
-        this.queue = new SendQueue(settings.self(), limits);
+        this.queue = new SendQueue(transport.settings.self(), limits);
         this.shared = loops.sockets().isShared();
         this.createdNanos = host.clock().now();
         this.awaitedByFounder = type == ConnectionType.CONTROL;
@@ -164,7 +156,7 @@ public final class OutboundConnection {
     private void warnOfLargeFrame(EncodedFrame encoded) {
         String line = "dropped a frame for peer %s: it has %s %s, and the limit is %s";
         int payloads = encoded.frame().payloads().size();
-        warnings.warn(
+        transport.warnings.warn(
                 payloads > limits.batchPayloadsMax()
                         ? line.formatted(peer, payloads, "payloads", limits.batchPayloadsMax())
                         : line.formatted(peer, encoded.bytes(), "bytes", limits.frameBytesMax()));
@@ -224,15 +216,6 @@ public final class OutboundConnection {
         }
     }
 
-    /** Whether the peer has accepted the current stream. May be called on any thread. */
-    public boolean isOpen() {
-        return queue.isOpen();
-    }
-
-    public long queuedBytes() {
-        return queue.queuedBytes();
-    }
-
     /**
      * Sets the peer's addresses, which are tried in turn. Reconnects if the current address is no
      * longer among them.
@@ -257,26 +240,30 @@ public final class OutboundConnection {
      * failing still back off. May be called on any thread.
      */
     public void reconnectEarly() {
-        runOnHandshakeLoop(() -> {
-            boolean urgent = refused || !wasAccepted || handshake.hasEmptyLog();
-            if (urgent && attempt == null && reconnect != null && reconnect.cancel(false)) {
-                connect();
-            }
-        });
+        loops.runOn(
+                loops.handshake(),
+                () -> {
+                    boolean urgent = refused || !wasAccepted || handshake.hasEmptyLog();
+                    if (urgent && attempt == null && reconnect != null && reconnect.cancel(false)) {
+                        connect();
+                    }
+                });
     }
 
     /** Closes the connection permanently. */
     void close() {
         queue.close();
-        runOnHandshakeLoop(() -> {
-            closed = true;
-            Attempt last = attempt;
-            if (last != null) {
-                // Shut down now: the event loop may be gone by the time the call ends.
-                last.cancel("this member closed the connection");
-                runOnSocketLoop(last.connection::close);
-            }
-        });
+        loops.runOn(
+                loops.handshake(),
+                () -> {
+                    closed = true;
+                    Attempt last = attempt;
+                    if (last != null) {
+                        // Shut down now: the event loop may be gone by the time the call ends.
+                        last.cancel("this member closed the connection");
+                        runOnSocketLoop(last.connection::close);
+                    }
+                });
     }
 
     /**
@@ -288,17 +275,13 @@ public final class OutboundConnection {
         return last == null || last.awaitClosed(timeoutNanos);
     }
 
-    private void runOnHandshakeLoop(Runnable task) {
-        loops.runOn(loops.handshake(), task);
-    }
-
     private boolean runOnSocketLoop(Runnable task) {
         return loops.runOn(socketLoop, task);
     }
 
     /** Call it only from the handshake loop, which therefore cannot have terminated. */
-    private void schedule(Runnable task, long delayNanos) {
-        var _ = host.timer().schedule(loops.handshake(), task, delayNanos, TimeUnit.NANOSECONDS);
+    private Future<?> schedule(Runnable task, long delayNanos) {
+        return host.timer().schedule(loops.handshake(), task, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void connect() {
@@ -314,13 +297,13 @@ public final class OutboundConnection {
             if (type == ConnectionType.CONTROL) {
                 handshake.onControlFailed(peer, null, false, 0);
             }
-            schedule(this::connect, jittered(backoff(limits, consecutiveFailures++)));
+            var _ = schedule(this::connect, jittered(backoff(limits, consecutiveFailures++)));
             return;
         }
         attempt = next;
         lastConnection = next.connection;
         if (!shared) {
-            schedule(next::onConnectTimeout, limits.connectTimeout().toNanos());
+            var _ = schedule(next::onConnectTimeout, limits.connectTimeout().toNanos());
         }
     }
 
@@ -368,7 +351,7 @@ public final class OutboundConnection {
         if (type.carriesRaftMessages()) {
             counters.activeOut.incrementAndGet();
         }
-        LOG.log(routineLevel(), "connected to peer {0} at {1}, {2}", peer, current, type);
+        LOG.log(routineLevel(), "connected to peer {0} at {1}, {2}", peer, current.address, type);
         if (type == ConnectionType.CONTROL) {
             if (!shared) {
                 measureRoundTrip(current);
@@ -389,10 +372,10 @@ public final class OutboundConnection {
                 response -> {
                     if (response != null) {
                         long nanos = host.clock().now() - startNanos;
-                        loops.runOffRaftLoop(() -> counters.roundTripListener.accept(nanos));
+                        loops.runOffRaftLoop(() -> transport.roundTripListener.accept(peer, nanos));
                     }
                 });
-        schedule(() -> measureRoundTrip(current), ROUND_TRIP_INTERVAL_NANOS);
+        var _ = schedule(() -> measureRoundTrip(current), ROUND_TRIP_INTERVAL_NANOS);
     }
 
     private void onClosed(Attempt current, Status status, Headers trailers) {
@@ -418,13 +401,7 @@ public final class OutboundConnection {
         }
         HelloRefusal refusal = RefusalTrailers.decode(status, trailers);
         Duration wait = refused ? waitAfter(refusal) : backoff(limits, consecutiveFailures++);
-        reconnect =
-                host.timer()
-                        .schedule(
-                                loops.handshake(),
-                                this::connect,
-                                jittered(wait),
-                                TimeUnit.NANOSECONDS);
+        reconnect = schedule(this::connect, jittered(wait));
         if (mayHaveLostFrames) {
             receiver.lost(peer);
         }
@@ -484,7 +461,7 @@ public final class OutboundConnection {
             return; // A lost host ends thousands of streams, just before their elections.
         }
         String reason = describeFailure(status, current.address);
-        String where = handshake.wording().id(peer) + " at " + current + ", " + type + ": ";
+        String where = handshake.wording().id(peer) + " at " + current.address + ", " + type + ": ";
         if (isOutOfMemory(status.getCause())) {
             // gRPC has swallowed the error. Logging it as the cause makes a server stop.
             LOG.log(
@@ -492,7 +469,7 @@ public final class OutboundConnection {
                     "out of memory on the connection to peer " + where + reason,
                     status.getCause());
         } else if (status.getCause() instanceof LinkageError unlinked) {
-            warnings.warn(GrpcVersions.describe(unlinked));
+            transport.warnings.warn(GrpcVersions.describe(unlinked));
         } else if (refused && helloExchange.isRoutine(reason)) {
             LOG.log(Level.DEBUG, "refused by peer " + where + reason);
         } else if (refused) {
@@ -523,7 +500,7 @@ public final class OutboundConnection {
 
     /** All connections to the peer fail alike, so one line stands for them. */
     private void warnOfLastingFailure(String reason, String line) {
-        if (warnings.tryReport(peer + ": " + reason)) {
+        if (transport.warnings.tryReport(peer + ": " + reason)) {
             LOG.log(Level.WARNING, loops.sockets().logPrefix() + line);
         }
     }
@@ -560,7 +537,7 @@ public final class OutboundConnection {
 
         Attempt(Address address) {
             this.address = address;
-            this.connection = loops.sockets().connect(settings, address, socketLoop);
+            this.connection = loops.sockets().connect(transport.settings, address, socketLoop);
             this.stream = connection.open(this);
         }
 
@@ -586,11 +563,6 @@ public final class OutboundConnection {
         /** Whether the connection lasted long enough to reset the backoff. */
         boolean wasStable() {
             return accepted && host.clock().now() - startNanos > limits.backoffMax().toNanos();
-        }
-
-        @Override
-        public String toString() {
-            return address.toString();
         }
 
         void ask(Bytes request, long timeoutNanos, Consumer<@Nullable Bytes> callback) {

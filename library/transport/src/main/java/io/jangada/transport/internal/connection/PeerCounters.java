@@ -6,7 +6,6 @@ import io.jangada.transport.internal.socket.ChunkCounter;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongConsumer;
 
 /**
  * The traffic counters of one peer. They are adders because the sending thread and all of the
@@ -25,9 +24,6 @@ public final class PeerCounters {
     /** When the newest inbound control or append stream was accepted. */
     volatile long lastHelloNanos;
 
-    /** Receives each measured round-trip time, in nanoseconds. */
-    final LongConsumer roundTripListener;
-
     // Guarded by this.
     private ChunkCounter appendChunks = new ChunkCounter();
     private long chunkOffset;
@@ -36,9 +32,8 @@ public final class PeerCounters {
     private long heartbeatTerm = -1;
     private long heartbeatNanos;
 
-    public PeerCounters(Clock clock, LongConsumer roundTripListener) {
+    public PeerCounters(Clock clock) {
         this.clock = clock;
-        this.roundTripListener = roundTripListener;
     }
 
     /** See {@link io.jangada.node.Transport#electionTimeoutMillis}. */

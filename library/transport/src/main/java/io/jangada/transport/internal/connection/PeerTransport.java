@@ -44,9 +44,9 @@ import java.util.stream.Stream;
 public final class PeerTransport implements Transport {
     private static final long CLOSE_TIMEOUT_SECONDS = 2;
 
-    private final TransportSettings settings;
+    final TransportSettings settings;
     private final Incarnations incarnations;
-    private final RateLimitedLog warnings;
+    final RateLimitedLog warnings;
     private final PeerDirectory peers;
     private final ConcurrentSkipListMap<ServerId, PeerCounters> counters =
             new ConcurrentSkipListMap<>();
@@ -54,9 +54,9 @@ public final class PeerTransport implements Transport {
     /** Guards changes to the set of connections. */
     private final Object connectionsLock = new Object();
 
-    private final TransportHost host;
+    final TransportHost host;
     private final TransportSockets sockets;
-    private final TransportLoops loops;
+    final TransportLoops loops;
     // Replaced under connectionsLock, read by every sender.
     private volatile List<OutboundConnection> connections = List.of();
 
@@ -75,7 +75,7 @@ public final class PeerTransport implements Transport {
     private @Nullable PeerService service;
     private volatile PeerRpcHandler requestHandler =
             (member, bytes, callback) -> callback.accept(null);
-    private volatile ObjLongConsumer<ServerId> roundTripListener = (member, value) -> {};
+    volatile ObjLongConsumer<ServerId> roundTripListener = (member, value) -> {};
     private boolean closing;
     private @Nullable SocketHandle server;
 
@@ -135,16 +135,7 @@ public final class PeerTransport implements Transport {
             service = inbound;
             connector =
                     (peer, type) ->
-                            new OutboundConnection(
-                                    settings,
-                                    peer,
-                                    type,
-                                    helloExchange,
-                                    receiver,
-                                    counters(peer),
-                                    warnings,
-                                    host,
-                                    loops);
+                            new OutboundConnection(this, helloExchange, receiver, peer, type);
         }
         updateConnections();
     }
@@ -175,12 +166,8 @@ public final class PeerTransport implements Transport {
         return connections.stream().filter(connection -> connection.peer.equals(peer));
     }
 
-    private PeerCounters counters(ServerId peer) {
-        return counters.computeIfAbsent(
-                peer,
-                ignored ->
-                        new PeerCounters(
-                                host.clock(), nanos -> roundTripListener.accept(peer, nanos)));
+    PeerCounters counters(ServerId peer) {
+        return counters.computeIfAbsent(peer, _ -> new PeerCounters(host.clock()));
     }
 
     @Override
@@ -263,7 +250,7 @@ public final class PeerTransport implements Transport {
     @Override
     public boolean isUnreachable(ServerId peer) {
         OutboundConnection control = connection(ConnectionType.CONTROL, peer);
-        return control == null || !control.isOpen();
+        return control == null || !control.queue.isOpen();
     }
 
     @Override
@@ -368,7 +355,7 @@ public final class PeerTransport implements Transport {
 
     /** Returns the bytes queued in memory for {@code peer}, over all three connections. */
     public long waitingBytes(ServerId peer) {
-        return connections(peer).mapToLong(OutboundConnection::queuedBytes).sum();
+        return connections(peer).mapToLong(each -> each.queue.queuedBytes()).sum();
     }
 
     @Override

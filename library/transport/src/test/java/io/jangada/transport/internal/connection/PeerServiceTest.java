@@ -50,7 +50,7 @@ class PeerServiceTest {
     private final PeerDirectory peers =
             new PeerDirectory(b.settings, TestTransport.WARNINGS, System::nanoTime);
     private final HelloExchange helloExchange = new HelloExchange(b.settings, peers, b, b, null);
-    private final PeerCounters counters = new PeerCounters(System::nanoTime, _ -> {});
+    private final PeerCounters counters = new PeerCounters(System::nanoTime);
     private final Queue<Runnable> handshakeTasks = new ArrayDeque<>();
     private final PeerService service = newService(helloExchange);
 
