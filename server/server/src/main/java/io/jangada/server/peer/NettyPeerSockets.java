@@ -1,18 +1,15 @@
 package io.jangada.server.peer;
 
 import io.jangada.frontend.http.EventLoops;
-import io.jangada.frontend.tls.SslHandlerFactory;
 import io.jangada.transport.Address;
 import io.jangada.transport.PeerTls;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.FrameBatch;
 import io.jangada.transport.internal.socket.GrpcSockets;
-import io.jangada.transport.internal.socket.HostResolver;
 import io.jangada.transport.internal.socket.PeerConnection;
 import io.jangada.transport.internal.socket.SocketHandle;
 import io.jangada.transport.internal.socket.StreamHandler;
 import io.jangada.transport.internal.socket.TransportSockets;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 
@@ -80,45 +77,25 @@ public final class NettyPeerSockets implements TransportSockets {
     @Override
     public PeerConnection connect(
             TransportSettings settings, Address address, ScheduledExecutorService loop) {
-        return newChannel(
+        return new PeerChannel(
                 address,
                 settings.tls(),
                 settings.limits().connectTimeout(),
                 FrameBatch.messageBytesMax(settings.limits()),
-                loop);
+                (EventLoop) loop,
+                loops);
     }
 
     @Override
     public PeerConnection connectToSeed(
             Address address, @Nullable PeerTls tls, Duration connectTimeout) {
-        return newChannel(
-                address, tls, connectTimeout, GrpcSockets.SEED_RESPONSE_BYTES_MAX, loops.next());
-    }
-
-    private PeerChannel newChannel(
-            Address address,
-            @Nullable PeerTls configured,
-            Duration connectTimeout,
-            int responseBytesMax,
-            ScheduledExecutorService loop) {
-        PeerTls tls = GrpcSockets.tlsFor(address, configured);
         return new PeerChannel(
                 address,
-                tls == null ? null : tlsSetup(address, tls),
+                tls,
                 connectTimeout,
-                responseBytesMax,
-                (EventLoop) loop);
-    }
-
-    /** The handshake's computations run off the Raft thread. A certificate names no IPv6 zone. */
-    private PeerChannel.TlsSetup tlsSetup(Address address, PeerTls tls) {
-        SslHandlerFactory factory = SslHandlerFactory.forPeerDialer(tls);
-        boolean tcp = address.socketPath() == null;
-        String host =
-                tcp ? address.host().replaceFirst("%.*", "") : HostResolver.authority(address);
-        int port = tcp ? address.socket().getPort() : -1;
-        return new PeerChannel.TlsSetup(
-                () -> factory.newHandler(ByteBufAllocator.DEFAULT, host, port, loops), loops);
+                GrpcSockets.SEED_RESPONSE_BYTES_MAX,
+                loops.next(),
+                loops);
     }
 
     @Override

@@ -2,8 +2,10 @@ package io.jangada.server.peer;
 
 import io.grpc.Status;
 import io.jangada.frontend.http.EventLoops;
+import io.jangada.frontend.tls.SslHandlerFactory;
 import io.jangada.raft.Bytes;
 import io.jangada.transport.Address;
+import io.jangada.transport.PeerTls;
 import io.jangada.transport.internal.codec.Headers;
 import io.jangada.transport.internal.protocol.PeerProtocol;
 import io.jangada.transport.internal.socket.GrpcSockets;
@@ -12,6 +14,7 @@ import io.jangada.transport.internal.socket.OutboundStream;
 import io.jangada.transport.internal.socket.PeerConnection;
 import io.jangada.transport.internal.socket.StreamListener;
 import io.jangada.transport.internal.socket.StreamOpener;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoop;
@@ -34,7 +37,6 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
 /**
  * A connection to a peer, and the calls that wait for a stream on it. It connects when a call finds
@@ -46,17 +48,18 @@ final class PeerChannel implements PeerConnection {
     static final int WAITING_CALLS_MAX = 10_000;
     static final int DRAINING_CONNECTIONS_MAX = 8;
 
-    /** Creating a handler checks the certificate files, so it runs on {@code executor}. */
-    record TlsSetup(Supplier<SslHandler> newHandler, Executor executor) {}
-
     final ConnectionExecutor executor;
 
     private final Address address;
     private final String authority;
-    private final @Nullable TlsSetup tls;
+    private final @Nullable SslHandlerFactory tls;
     private final Duration connectTimeout;
     private final int responseBytesMax;
     private final EventLoop loop;
+
+    /** Checks the certificate files and computes the TLS handshake, off the Raft thread. */
+    private final Executor tlsExecutor;
+
     private final SequencedSet<PeerClientStream> waiting = new LinkedHashSet<>();
     private final Deque<SocketAddress> untried = new ArrayDeque<>();
     private final Set<PeerClientHandler> draining = new LinkedHashSet<>();
@@ -70,13 +73,16 @@ final class PeerChannel implements PeerConnection {
 
     PeerChannel(
             Address address,
-            @Nullable TlsSetup tls,
+            @Nullable PeerTls configured,
             Duration connectTimeout,
             int responseBytesMax,
-            EventLoop loop) {
+            EventLoop loop,
+            Executor tlsExecutor) {
+        PeerTls files = GrpcSockets.tlsFor(address, configured);
         this.address = address;
         this.authority = HostResolver.authority(address);
-        this.tls = tls;
+        this.tls = files == null ? null : SslHandlerFactory.forPeerDialer(files);
+        this.tlsExecutor = tlsExecutor;
         this.connectTimeout = connectTimeout;
         this.responseBytesMax = responseBytesMax;
         this.loop = loop;
@@ -155,16 +161,18 @@ final class PeerChannel implements PeerConnection {
                 Status.UNAVAILABLE.withDescription(HostResolver.describeUnknownHost(address)));
     }
 
-    private void connectWithTls(SocketAddress remote, TlsSetup setup) {
-        setup.executor()
-                .execute(() -> {
-                    try {
-                        SslHandler created = setup.newHandler().get();
-                        executor.execute(() -> connectTo(remote, created));
-                    } catch (RuntimeException failed) {
-                        executor.execute(() -> onDisconnected(PeerErrorHandler.toStatus(failed)));
-                    }
-                });
+    /** Runs on {@link #tlsExecutor}. A certificate names no IPv6 zone. */
+    private void connectWithTls(SocketAddress remote, SslHandlerFactory factory) {
+        try {
+            boolean tcp = address.socketPath() == null;
+            String host = tcp ? address.host().replaceFirst("%.*", "") : authority;
+            int port = tcp ? address.socket().getPort() : -1;
+            SslHandler created =
+                    factory.newHandler(ByteBufAllocator.DEFAULT, host, port, tlsExecutor);
+            executor.execute(() -> connectTo(remote, created));
+        } catch (RuntimeException failed) {
+            executor.execute(() -> onDisconnected(PeerErrorHandler.toStatus(failed)));
+        }
     }
 
     private void connectTo(SocketAddress remote, @Nullable SslHandler encryption) {
@@ -265,7 +273,8 @@ final class PeerChannel implements PeerConnection {
         } else if (tls == null) {
             connectTo(untried.remove(), null);
         } else {
-            connectWithTls(untried.remove(), tls);
+            SocketAddress remote = untried.remove();
+            tlsExecutor.execute(() -> connectWithTls(remote, tls));
         }
     }
 

@@ -5,7 +5,7 @@ import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.Semaphore;
 
 /**
  * Closes inbound peer connections beyond a limit that all listen addresses share. They could
@@ -13,22 +13,20 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 @Sharable
 final class PeerConnectionLimiter extends ChannelInboundHandlerAdapter {
-    private final int max;
-    private final AtomicInteger openConnections = new AtomicInteger();
+    private final Semaphore free;
 
     PeerConnectionLimiter(int max) {
-        this.max = max;
+        this.free = new Semaphore(max);
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         Channel connection = (Channel) message;
-        if (openConnections.get() >= max) {
+        if (!free.tryAcquire()) {
             connection.unsafe().closeForcibly();
             return;
         }
-        openConnections.incrementAndGet();
-        var _ = connection.closeFuture().addListener(_ -> openConnections.decrementAndGet());
+        var _ = connection.closeFuture().addListener(_ -> free.release());
         context.fireChannelRead(message);
     }
 }

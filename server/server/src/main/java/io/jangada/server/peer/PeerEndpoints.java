@@ -6,8 +6,6 @@ import com.google.gson.JsonObject;
 import io.jangada.frontend.BrowserGuard;
 import io.jangada.frontend.RequestSender;
 import io.jangada.frontend.memory.MemoryAccount;
-import io.jangada.frontend.memory.MemoryKind;
-import io.jangada.frontend.memory.Reservation;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.ReportedVersions;
 import io.netty.buffer.Unpooled;
@@ -33,14 +31,9 @@ import java.util.List;
 public final class PeerEndpoints {
     private static final String JSON = "application/json";
 
-    /** Lets six peers open all their connections at once. */
-    static final long UNVERIFIED_BYTES_MIN = 2 << 20;
-
-    private static final int UNVERIFIED_DIVISOR = 16;
-
     private final long clusterId;
     private volatile BrowserGuard guard = BrowserGuard.DEFAULT;
-    private final MemoryAccount memory;
+    final MemoryAccount memory;
     private volatile @Nullable MemberView members;
 
     public PeerEndpoints(long clusterId, MemoryAccount memory) {
@@ -56,16 +49,6 @@ public final class PeerEndpoints {
     /** Connects the cluster's state, which exists only after the port is open. */
     public void readClusterFrom(MemberView view) {
         members = view;
-    }
-
-    UnverifiedConnections newUnverifiedConnections() {
-        return new UnverifiedConnections(
-                newReservation(),
-                Math.max(UNVERIFIED_BYTES_MIN, memory.totalBytes() / UNVERIFIED_DIVISOR));
-    }
-
-    Reservation newReservation() {
-        return memory.newClient().newReservation(MemoryKind.CONNECTIONS);
     }
 
     FullHttpResponse respondTo(HttpRequest request, Channel connection) {

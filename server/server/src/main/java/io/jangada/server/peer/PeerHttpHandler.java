@@ -1,5 +1,6 @@
 package io.jangada.server.peer;
 
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
@@ -25,7 +26,7 @@ final class PeerHttpHandler extends SimpleChannelInboundHandler<Object> {
 
     PeerHttpHandler(PeerEndpoints endpoints) {
         this.endpoints = endpoints;
-        this.memory = endpoints.newReservation();
+        this.memory = endpoints.memory.newClient().newReservation(MemoryKind.CONNECTIONS);
     }
 
     @Override

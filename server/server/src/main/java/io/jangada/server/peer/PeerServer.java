@@ -52,7 +52,7 @@ final class PeerServer implements SocketHandle {
         this.service = service;
         this.loops = loops;
         this.endpoints = endpoints;
-        this.unverified = endpoints.newUnverifiedConnections();
+        this.unverified = new UnverifiedConnections(endpoints.memory);
         this.limiter = new PeerConnectionLimiter(settings.limits().connectionsMax());
         this.tls =
                 settings.listen().getFirst().tls()

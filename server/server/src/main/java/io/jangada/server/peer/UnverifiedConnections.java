@@ -1,5 +1,7 @@
 package io.jangada.server.peer;
 
+import io.jangada.frontend.memory.MemoryAccount;
+import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -22,6 +24,10 @@ final class UnverifiedConnections {
     /** Has room for a TLS handshake and the largest hello several times. */
     static final int CONNECTION_BYTES_MAX = 1 << 20;
 
+    /** Lets six peers open all their connections at once. */
+    static final long TOTAL_BYTES_MIN = 2 << 20;
+
+    private static final int ACCOUNT_DIVISOR = 16;
     private static final int PARSED_BYTES_PER_BYTE = 3;
 
     /** A larger read buffer is cut to its content before it is charged. */
@@ -33,9 +39,9 @@ final class UnverifiedConnections {
     /** Guarded by this, oldest first. */
     private final SequencedSet<Connection> connections = new LinkedHashSet<>();
 
-    UnverifiedConnections(Reservation memory, long bytesMax) {
-        this.memory = memory;
-        this.bytesMax = bytesMax;
+    UnverifiedConnections(MemoryAccount account) {
+        this.memory = account.newClient().newReservation(MemoryKind.CONNECTIONS);
+        this.bytesMax = Math.max(TOTAL_BYTES_MIN, account.totalBytes() / ACCOUNT_DIVISOR);
     }
 
     /**

@@ -43,7 +43,8 @@ final class PeerChannelTest {
                     null,
                     Await.TIMEOUT,
                     1,
-                    sockets.raftLoop());
+                    sockets.raftLoop(),
+                    sockets.nextEventLoop());
 
     PeerChannelTest() throws IOException {
         proxy.setSoTimeout(30_000);

@@ -115,7 +115,7 @@ final class UnverifiedConnectionsTest {
 
     @Test
     void oldestConnectionsMakeRoomForAPeer() throws IOException {
-        long bytesMax = PeerEndpoints.UNVERIFIED_BYTES_MIN;
+        long bytesMax = UnverifiedConnections.TOTAL_BYTES_MIN;
         while (idle.size() < 2 * bytesMax / UnverifiedConnections.IDLE_BYTES) {
             Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
             idle.add(socket);

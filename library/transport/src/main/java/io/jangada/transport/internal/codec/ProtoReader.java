@@ -195,8 +195,8 @@ public final class ProtoReader {
         private long readVarint() throws Malformed {
             long value = 0;
             for (int shift = 0; shift < Long.SIZE; shift += 7) {
-                require(1);
-                byte next = bytes.at(position++);
+                skip(1);
+                byte next = bytes.at(position - 1);
                 value |= (long) (next & 0x7f) << shift;
                 if (next >= 0) {
                     return value;
@@ -211,14 +211,10 @@ public final class ProtoReader {
         }
 
         private void skip(long count) throws Malformed {
-            require(count);
-            position += (int) count;
-        }
-
-        private void require(long count) throws Malformed {
             if (count < 0 || count > bytes.size() - position) {
                 throw new Malformed("a protobuf field extends past the end of its message");
             }
+            position += (int) count;
         }
     }
 }

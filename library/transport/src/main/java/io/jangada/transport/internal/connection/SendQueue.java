@@ -67,12 +67,8 @@ final class SendQueue {
         }
         frames.add(encoded);
         queuedBytes += encoded.bytes();
-        if (drainScheduled
-                || (frames.size() < AUTO_FLUSH_FRAMES && queuedBytes < limits.batchBytesMax())) {
-            return OfferResult.QUEUED;
-        }
-        drainScheduled = true;
-        return OfferResult.NEEDS_DRAIN;
+        boolean full = frames.size() >= AUTO_FLUSH_FRAMES || queuedBytes >= limits.batchBytesMax();
+        return full && flush() ? OfferResult.NEEDS_DRAIN : OfferResult.QUEUED;
     }
 
     /**
