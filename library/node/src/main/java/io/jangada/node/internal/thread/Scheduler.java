@@ -84,8 +84,8 @@ public final class Scheduler implements AgentScheduler, AutoCloseable {
         return pools.computeIfAbsent(
                 pool,
                 _ -> {
-                    timers.execute(() -> {}); // Starts the thread before stuck workers can use up
-                    // the limit.
+                    // Starts the timer thread before stuck workers reach the limit on threads.
+                    timers.execute(() -> {});
                     return new WorkerPool(pool, timers, classLoader);
                 });
     }

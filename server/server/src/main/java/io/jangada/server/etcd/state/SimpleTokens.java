@@ -45,7 +45,7 @@ final class SimpleTokens {
                 token.user, (_, queue) -> queue.remove(token) && queue.isEmpty() ? null : queue);
     }
 
-    /** Returns the users who have a token. */
+    /** Returns the name of each user with a token. */
     Set<String> users() {
         return byUser.keySet();
     }
