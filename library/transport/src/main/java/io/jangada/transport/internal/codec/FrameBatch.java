@@ -15,11 +15,9 @@ import java.util.List;
 public record FrameBatch(ServerId from, List<EncodedFrame> frames, int size)
         implements StreamMessage {
     public static FrameBatch of(ServerId from, List<EncodedFrame> frames) {
-        long size = PeerProtocol.BATCH_HEADER_BYTES;
-        for (int i = 0; i < frames.size(); i++) {
-            size += frames.get(i).bytes();
-        }
-        return new FrameBatch(from, frames, Math.toIntExact(size));
+        long bytes = frames.stream().mapToLong(EncodedFrame::bytes).sum();
+        return new FrameBatch(
+                from, frames, Math.toIntExact(PeerProtocol.BATCH_HEADER_BYTES + bytes));
     }
 
     @Override

@@ -16,7 +16,8 @@ import java.util.List;
  * As in a generated class, unknown fields are skipped, a missing field has its default value, and
  * the last value of a singular field counts. Groups, which proto3 does not have, are malformed.
  *
- * <p>Each method scans and validates the whole message, so unknown fields take no memory.
+ * <p>The first read validates the whole message and notes where its fields lie, in a table of fixed
+ * size, so unknown fields take no memory.
  */
 public final class ProtoReader {
     static final int VARINT = 0;
@@ -26,7 +27,13 @@ public final class ProtoReader {
     private static final int WIRE_TYPE_BITS = 3;
     private static final int WIRE_TYPE_MASK = (1 << WIRE_TYPE_BITS) - 1;
 
+    private static final int SLOTS = 32;
+    private static final String TRUNCATED = "a protobuf field extends past the end of its message";
+
     private final Bytes message;
+
+    /** For each field number modulo {@link #SLOTS}, where its values start and where they end. */
+    private int @Nullable [] spans;
 
     public ProtoReader(Bytes message) {
         this.message = message;
@@ -37,7 +44,7 @@ public final class ProtoReader {
     }
 
     public long uint64(int field) throws Malformed {
-        return lastNumber(tag(field, VARINT));
+        return lastNumber(field, VARINT);
     }
 
     public int uint32(int field) throws Malformed {
@@ -49,13 +56,13 @@ public final class ProtoReader {
     }
 
     public long fixed64(int field) throws Malformed {
-        return lastNumber(tag(field, FIXED64));
+        return lastNumber(field, FIXED64);
     }
 
     /** Accepts both the packed and the unpacked encoding. */
     public List<Long> repeatedFixed64(int field) throws Malformed {
         List<Long> values = new ArrayList<>();
-        for (Cursor cursor = new Cursor(message); cursor.nextField(); ) {
+        for (Cursor cursor = cursor(field); cursor.nextField(); ) {
             if (cursor.tag == tag(field, FIXED64)) {
                 values.add(cursor.number);
             } else if (cursor.tag == tag(field, LENGTH_DELIMITED)) {
@@ -69,7 +76,7 @@ public final class ProtoReader {
 
     public Bytes bytes(int field) throws Malformed {
         Bytes last = Bytes.EMPTY;
-        for (Cursor cursor = new Cursor(message); cursor.find(tag(field, LENGTH_DELIMITED)); ) {
+        for (Cursor cursor = cursor(field); cursor.find(field, LENGTH_DELIMITED); ) {
             last = cursor.content();
         }
         return last;
@@ -77,7 +84,7 @@ public final class ProtoReader {
 
     public String string(int field) throws Malformed {
         String last = "";
-        for (Cursor cursor = new Cursor(message); cursor.find(tag(field, LENGTH_DELIMITED)); ) {
+        for (Cursor cursor = cursor(field); cursor.find(field, LENGTH_DELIMITED); ) {
             last = decodeUtf8(cursor.content());
         }
         return last;
@@ -85,7 +92,7 @@ public final class ProtoReader {
 
     public List<String> repeatedString(int field) throws Malformed {
         List<String> values = new ArrayList<>();
-        for (Cursor cursor = new Cursor(message); cursor.find(tag(field, LENGTH_DELIMITED)); ) {
+        for (Cursor cursor = cursor(field); cursor.find(field, LENGTH_DELIMITED); ) {
             values.add(decodeUtf8(cursor.content()));
         }
         return values;
@@ -94,7 +101,7 @@ public final class ProtoReader {
     /** More than {@code countMax} values are malformed. */
     public List<Bytes> repeatedBytes(int field, long countMax) throws Malformed {
         List<Bytes> values = new ArrayList<>();
-        for (Cursor cursor = new Cursor(message); cursor.find(tag(field, LENGTH_DELIMITED)); ) {
+        for (Cursor cursor = cursor(field); cursor.find(field, LENGTH_DELIMITED); ) {
             if (values.size() == countMax) {
                 throw new Malformed("field %d has more than %d values".formatted(field, countMax));
             }
@@ -107,20 +114,39 @@ public final class ProtoReader {
     public @Nullable ProtoReader message(int field) throws Malformed {
         ByteArrayOutputStream merged = new ByteArrayOutputStream();
         boolean present = false;
-        for (Cursor cursor = new Cursor(message); cursor.find(tag(field, LENGTH_DELIMITED)); ) {
-            new Cursor(cursor.content()).skipToEnd();
+        for (Cursor cursor = cursor(field); cursor.find(field, LENGTH_DELIMITED); ) {
+            var _ = findSpans(cursor.content());
             merged.writeBytes(cursor.content().toArray());
             present = true;
         }
         return present ? new ProtoReader(Bytes.owned(merged.toByteArray())) : null;
     }
 
-    private long lastNumber(long tag) throws Malformed {
+    private long lastNumber(int field, int wireType) throws Malformed {
         long last = 0;
-        for (Cursor cursor = new Cursor(message); cursor.find(tag); ) {
+        for (Cursor cursor = cursor(field); cursor.find(field, wireType); ) {
             last = cursor.number;
         }
         return last;
+    }
+
+    private Cursor cursor(int field) throws Malformed {
+        if (spans == null) {
+            spans = findSpans(message);
+        }
+        int slot = 2 * (field % SLOTS);
+        return new Cursor(message.slice(spans[slot], spans[slot + 1]));
+    }
+
+    private static int[] findSpans(Bytes message) throws Malformed {
+        int[] spans = new int[2 * SLOTS];
+        Cursor cursor = new Cursor(message);
+        for (int start = 0; cursor.nextField(); start = cursor.position) {
+            int slot = 2 * (int) ((cursor.tag >>> WIRE_TYPE_BITS) % SLOTS);
+            spans[slot] = spans[slot + 1] == 0 ? start : spans[slot];
+            spans[slot + 1] = cursor.position;
+        }
+        return spans;
     }
 
     private static String decodeUtf8(Bytes bytes) throws Malformed {
@@ -149,19 +175,13 @@ public final class ProtoReader {
         }
 
         /** Advances to the next field with this tag, and returns false if there is none. */
-        boolean find(long wanted) throws Malformed {
+        boolean find(int field, int wireType) throws Malformed {
             while (nextField()) {
-                if (tag == wanted) {
+                if (tag == tag(field, wireType)) {
                     return true;
                 }
             }
             return false;
-        }
-
-        void skipToEnd() throws Malformed {
-            while (hasRemaining()) {
-                nextField();
-            }
         }
 
         boolean nextField() throws Malformed {
@@ -195,8 +215,10 @@ public final class ProtoReader {
         private long readVarint() throws Malformed {
             long value = 0;
             for (int shift = 0; shift < Long.SIZE; shift += 7) {
-                skip(1);
-                byte next = bytes.at(position - 1);
+                if (!hasRemaining()) {
+                    throw new Malformed(TRUNCATED);
+                }
+                byte next = bytes.at(position++);
                 value |= (long) (next & 0x7f) << shift;
                 if (next >= 0) {
                     return value;
@@ -212,7 +234,7 @@ public final class ProtoReader {
 
         private void skip(long count) throws Malformed {
             if (count < 0 || count > bytes.size() - position) {
-                throw new Malformed("a protobuf field extends past the end of its message");
+                throw new Malformed(TRUNCATED);
             }
             position += (int) count;
         }

@@ -317,10 +317,7 @@ public final class PeerTransport implements Transport {
     public void flush() {
         if (unflushed) {
             unflushed = false;
-            List<OutboundConnection> all = connections;
-            for (int i = 0; i < all.size(); i++) {
-                all.get(i).flush();
-            }
+            connections.forEach(OutboundConnection::flush);
         }
     }
 

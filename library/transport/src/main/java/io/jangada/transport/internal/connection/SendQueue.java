@@ -89,19 +89,15 @@ final class SendQueue {
                 new ArrayList<>(Math.min(frames.size(), limits.batchFramesMax()));
         long batchBytes = 0;
         int payloads = 0;
-        while (batch.size() < limits.batchFramesMax()) {
-            EncodedFrame next = frames.peek();
-            if (next == null) {
-                break;
-            }
+        while (!frames.isEmpty() && batch.size() < limits.batchFramesMax()) {
+            EncodedFrame next = frames.element();
             payloads += next.frame().payloads().size();
             if (batchBytes > 0
                     && (batchBytes + next.bytes() > limits.batchBytesMax()
                             || payloads > limits.batchPayloadsMax())) {
                 break;
             }
-            frames.remove();
-            batch.add(next);
+            batch.add(frames.remove());
             batchBytes += next.bytes();
         }
         queuedBytes -= batchBytes;
