@@ -1,9 +1,7 @@
 package io.jangada.rocksdb;
 
-import io.jangada.kv.engine.Table;
 import io.jangada.kv.engine.WriteBatch;
 
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 
@@ -17,7 +15,7 @@ import java.nio.ByteOrder;
  * cross one by one, since the extra copies would cost more than the calls. Owned by the writing
  * thread.
  */
-final class BatchEncoder implements WriteBatch.Visitor {
+final class BatchEncoder {
 
     /** Bounds the heap of the serialized form, and keeps it below half a region of G1. */
     private static final int SERIALIZED_BYTES_MAX = 448 << 10;
@@ -36,17 +34,11 @@ final class BatchEncoder implements WriteBatch.Visitor {
     private static final byte DELETE_IN_FAMILY = 4;
     private static final byte PUT_IN_FAMILY = 5;
 
-    private static final byte[] NOTHING = {};
-
     private final NativeDatabase database;
     private int[] familyIds = {};
 
     /** The array of the last batch, for the next one, unless the heap was collected meanwhile. */
-    private WeakReference<byte[]> lastArray = new WeakReference<>(NOTHING);
-
-    // The serialized form while it is written.
-    private byte[] out = NOTHING;
-    private int at;
+    private WeakReference<byte[]> lastArray = new WeakReference<>(new byte[0]);
 
     BatchEncoder(NativeDatabase database) {
         this.database = database;
@@ -78,36 +70,32 @@ final class BatchEncoder implements WriteBatch.Visitor {
         return array;
     }
 
-    private byte[] serialize(WriteBatch batch, byte[] array) {
-        ByteBuffer.wrap(array).order(ByteOrder.LITTLE_ENDIAN).putLong(0).putInt(batch.size());
-        out = array;
-        at = HEADER_BYTES;
-        batch.forEach(this);
-        pad(array, at);
-        out = NOTHING;
-        return array;
-    }
-
-    @Override
     @SuppressWarnings("EnumOrdinal")
-    public void visit(Table table, byte[] key, byte @Nullable [] value) {
-        out[at++] = value == null ? DELETE_IN_FAMILY : PUT_IN_FAMILY;
-        out[at++] = (byte) familyIds[table.ordinal()];
-        putString(key);
-        if (value != null) {
-            putString(value);
+    private byte[] serialize(WriteBatch batch, byte[] out) {
+        ByteBuffer.wrap(out).order(ByteOrder.LITTLE_ENDIAN).putLong(0).putInt(batch.size());
+        WriteBatch.Columns writes = batch.columns();
+        int at = HEADER_BYTES;
+        for (int i = 0; i < batch.size(); i++) {
+            byte[] value = writes.values()[i];
+            out[at] = value == null ? DELETE_IN_FAMILY : PUT_IN_FAMILY;
+            out[at + 1] = (byte) familyIds[writes.tables()[i].ordinal()];
+            at = putString(writes.keys()[i], out, at + 2);
+            at = value == null ? at : putString(value, out, at);
         }
+        pad(out, at);
+        return out;
     }
 
-    /** Writes the length as a varint, and then the bytes. */
-    private void putString(byte[] bytes) {
+    /** Writes the length as a varint and then the bytes, and returns the index after them. */
+    private static int putString(byte[] bytes, byte[] out, int start) {
+        int at = start;
         int rest = bytes.length;
         for (; rest >= 0x80; rest >>>= 7) {
             out[at++] = (byte) (rest | 0x80);
         }
         out[at++] = (byte) rest;
         System.arraycopy(bytes, 0, out, at, bytes.length);
-        at += bytes.length;
+        return at + bytes.length;
     }
 
     /** Declares the rest of the array a blob. Its length always takes three bytes. */

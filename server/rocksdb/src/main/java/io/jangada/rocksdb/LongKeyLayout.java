@@ -59,11 +59,10 @@ final class LongKeyLayout {
 
     void beforeWrite(WriteBatch batch) {
         if (hasLongKey(batch)) {
-            batch.forEach((table, key, _) -> {
-                if (table == Table.KEYS && key.length > LongKeyLimit.SHORT_KEY_BYTES_MAX) {
-                    addUnflushed(key.length);
-                }
-            });
+            batch.writes().stream()
+                    .mapToInt(write -> write.table() == Table.KEYS ? write.key().length : 0)
+                    .filter(keyBytes -> keyBytes > LongKeyLimit.SHORT_KEY_BYTES_MAX)
+                    .forEach(this::addUnflushed);
         }
     }
 

@@ -2,9 +2,9 @@ package io.jangada.kv.engine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Writes that an engine applies atomically and in order. The batch and the engine keep the arrays,
@@ -36,11 +36,9 @@ public final class WriteBatch {
     @SuppressWarnings("ArrayRecordComponent")
     public record Write(Table table, byte[] key, byte @Nullable [] value) {}
 
-    /** Receives the parts of a {@link Write}. */
-    @FunctionalInterface
-    public interface Visitor {
-        void visit(Table table, byte[] key, byte @Nullable [] value);
-    }
+    /** Arrays that start with one slot for each {@link Write}. The caller must not modify them. */
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Columns(Table[] tables, byte[][] keys, byte[] @Nullable [] values) {}
 
     /** Deletes a key, whether or not it exists. */
     public void delete(Table table, byte[] key) {
@@ -74,18 +72,16 @@ public final class WriteBatch {
         return keyBounds[table.ordinal()] - 1;
     }
 
-    /** Visits the writes in order. */
-    public void forEach(Visitor visitor) {
-        for (int i = 0; i < size; i++) {
-            visitor.visit(tables[i], keys[i], values[i]);
-        }
+    /** The writes without a copy. They are valid until the batch changes. */
+    public Columns columns() {
+        return new Columns(tables, keys, values);
     }
 
     /** Returns the writes in order. It creates an object for each. */
     public List<Write> writes() {
-        List<Write> writes = new ArrayList<>(size);
-        forEach((table, key, value) -> writes.add(new Write(table, key, value)));
-        return writes;
+        return IntStream.range(0, size)
+                .mapToObj(i -> new Write(tables[i], keys[i], values[i]))
+                .toList();
     }
 
     /** The total size of the keys and values. */

@@ -187,11 +187,10 @@ final class HeadBucket {
     HeadBucket retainValues(int kept) {
         byte[] @Nullable [] copy = new byte[values.length][];
         long bytes = 0;
-        for (int entry = 0; entry < copy.length; entry++) {
-            if (contains(kept, entry)) {
-                copy[entry] = values[entry];
-                bytes += cost(values[entry]);
-            }
+        for (int rest = kept; rest != 0; rest &= rest - 1) {
+            int entry = Integer.numberOfTrailingZeros(rest);
+            copy[entry] = values[entry];
+            bytes += cost(values[entry]);
         }
         return new HeadBucket(heads, copy, bytes, used);
     }

@@ -291,13 +291,16 @@ public final class VersionStorage {
     }
 
     private void requireWritable() {
-        if (!writable) {
-            throw new IllegalStateException("the store was opened read-only");
+        if (!writable || writing) {
+            throw notWritable();
         }
-        if (writing) {
-            throw new IllegalStateException(
-                    "a write failed halfway; open the store again to undo it", failure());
-        }
+    }
+
+    private IllegalStateException notWritable() {
+        return writable
+                ? new IllegalStateException(
+                        "a write failed halfway; open the store again to undo it", failure())
+                : new IllegalStateException("the store was opened read-only");
     }
 
     /** Called before each command. */
@@ -405,8 +408,8 @@ public final class VersionStorage {
     }
 
     private void putMetadata(WriteBatch ownerWrites) {
-        ownerWrites.forEach((table, key, _) -> requireOwnerKey(table, key));
-        ownerWrites.forEach((_, key, value) -> setMetadata(key, value));
+        ownerWrites.writes().forEach(write -> requireOwnerKey(write.table(), write.key()));
+        ownerWrites.writes().forEach(write -> setMetadata(write.key(), write.value()));
         changedLeases.forEach((id, lease) ->
                 setMetadata(Records.leaseKey(id), lease.map(Records::encode).orElse(null)));
         changedLeases.clear();

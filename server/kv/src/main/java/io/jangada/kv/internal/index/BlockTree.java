@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /**
  * One block of the key space, or a copy-on-write tree of adjacent blocks with the sum of their
@@ -118,11 +117,25 @@ public final class BlockTree {
         return (key.compareTo(halves.right.start) < 0 ? halves.left : halves.right).blockOf(key);
     }
 
-    /** Returns a copy in which a tree of the same keys has replaced the block of {@code key}. */
-    BlockTree replace(Key key, UnaryOperator<BlockTree> replacement) {
+    /** Returns a copy whose block of {@code key} has {@code delta} more keys. */
+    BlockTree add(Key key, int delta, long revision) {
         BlockTree copy;
         if (halves == null) {
-            copy = replacement.apply(this);
+            copy = new BlockTree(start, end, count == UNKNOWN ? UNKNOWN : count + delta, revision);
+        } else if (key.compareTo(halves.right.start) < 0) {
+            copy = new BlockTree(halves.left.add(key, delta, revision), halves.right);
+        } else {
+            copy = new BlockTree(halves.left, halves.right.add(key, delta, revision));
+        }
+        copy.older = older;
+        return copy;
+    }
+
+    /** Returns a copy in which a tree of the same keys has replaced the block of {@code key}. */
+    BlockTree replace(Key key, BlockTree replacement) {
+        BlockTree copy;
+        if (halves == null) {
+            copy = replacement;
         } else if (key.compareTo(halves.right.start) < 0) {
             copy = balanced(halves.left.replace(key, replacement), halves.right);
         } else {

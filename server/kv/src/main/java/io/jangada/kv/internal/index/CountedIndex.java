@@ -64,17 +64,7 @@ public final class CountedIndex {
      */
     public synchronized void add(Key key, int delta, long revision) {
         changes = changes() + 1;
-        publish(
-                tree.replace(
-                        key,
-                        block ->
-                                new BlockTree(
-                                        block.start,
-                                        block.end,
-                                        block.count == BlockTree.UNKNOWN
-                                                ? BlockTree.UNKNOWN
-                                                : block.count + delta,
-                                        revision)));
+        tree = tree.add(key, delta, revision);
     }
 
     /**
@@ -121,10 +111,7 @@ public final class CountedIndex {
         if (inner.end != null && !Objects.equals(inner.end, block.end)) {
             parts.add(block.part(inner.end, block.end));
         }
-        publish(tree.replace(inner.start, ignored -> BlockTree.of(parts)));
-    }
-
-    private void publish(BlockTree next) {
+        BlockTree next = tree.replace(inner.start, BlockTree.of(parts));
         tree = next.heapBytes > bytesMax ? coarsen(next) : next;
     }
 

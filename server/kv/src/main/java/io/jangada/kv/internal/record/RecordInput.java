@@ -36,11 +36,8 @@ public final class RecordInput {
     }
 
     public long getLong() {
-        long value = 0;
-        for (int i = 0; i < Long.BYTES; i++) {
-            value = (value << Byte.SIZE) | getByte();
-        }
-        return value;
+        skip(Long.BYTES);
+        return (long) RecordOutput.LONG.get(bytes, position - Long.BYTES);
     }
 
     public long getVarint() {
