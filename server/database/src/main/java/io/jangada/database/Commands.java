@@ -169,19 +169,6 @@ public final class Commands {
         }
     }
 
-    /** Whether a log entry is a put that does not ask for the version that it replaces. */
-    public static boolean isPutWithoutPrevious(Bytes entry) {
-        Bytes command = AuthCodec.isPlain(entry) ? entry : AuthCodec.commandOf(entry);
-        if (command.size() < 4 || command.at(0) != VERSION || command.at(1) != PUT) {
-            return false;
-        }
-        int quotaEnd = 2;
-        while (quotaEnd < command.size() - 2 && command.at(quotaEnd) < 0) {
-            quotaEnd++;
-        }
-        return (command.at(quotaEnd + 1) & FIRST_FLAG) == 0;
-    }
-
     /** Returns the compares of a log entry that holds a transaction. */
     public static List<Compare> comparesOf(Bytes entry) {
         return ((Txn) decode(AuthCodec.commandOf(entry)).command()).compares();

@@ -5,6 +5,7 @@ import io.jangada.database.internal.codec.DecodedCommand;
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.database.internal.snapshot.StoreRestorer;
+import io.jangada.kv.Put;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthStore;
@@ -18,6 +19,8 @@ import io.jangada.node.Loader;
 import io.jangada.node.SpaceEffect;
 import io.jangada.node.StateMachine;
 import io.jangada.raft.Bytes;
+
+import java.util.function.Supplier;
 
 /**
  * The key-value store as a replicated state machine: each log entry is one command. The apply
@@ -69,21 +72,18 @@ public sealed class Database implements StateMachine<Result> permits DurableData
      * Applies a command exactly as {@link #apply(long, Bytes)} does, but builds its result within
      * {@code budget}. The result is incomplete if the budget is exceeded afterwards.
      */
-    public Result apply(long index, Bytes command, ResultBudget budget) {
-        if (AuthCodec.isPlain(command)) {
-            return applyToStore(Caller.ANONYMOUS, command, budget);
-        }
-        Caller caller = AuthCodec.callerOf(command);
-        Bytes encoded = AuthCodec.commandOf(command);
-        if (!AuthCodec.isAuth(encoded)) {
-            return applyToStore(caller, encoded, budget);
-        }
-        Refusal denied = auth.checkRoot(caller);
-        Refusal refusal = denied != null ? denied : auth.apply(AuthCodec.decode(encoded));
-        return refusal != null ? refusal : new Result.Done(store.revision());
+    public final Result apply(long index, Bytes command, ResultBudget budget) {
+        return apply(command, () -> budget);
     }
 
-    private Result applyToStore(Caller caller, Bytes encoded, ResultBudget budget) {
+    /** Asks for a budget only if the result may have pairs, which that of most puts has not. */
+    public Result apply(Bytes command, Supplier<ResultBudget> budgets) {
+        boolean isPlain = AuthCodec.isPlain(command);
+        Caller caller = isPlain ? Caller.ANONYMOUS : AuthCodec.callerOf(command);
+        Bytes encoded = isPlain ? command : AuthCodec.commandOf(command);
+        if (!isPlain && AuthCodec.isAuth(encoded)) {
+            return applyToAuth(caller, encoded);
+        }
         DecodedCommand proposed = Commands.decode(decoder.reset(encoded));
         decoder.reset(Bytes.EMPTY); // The entry may be large.
         Refusal denied =
@@ -92,7 +92,14 @@ public sealed class Database implements StateMachine<Result> permits DurableData
             return denied;
         }
         onAuthorized(proposed);
-        return proposed.applyTo(store, budget);
+        boolean hasNoPairs = proposed.command() instanceof Put put && !put.prevKv();
+        return proposed.applyTo(store, hasNoPairs ? noResult : budgets.get());
+    }
+
+    private Result applyToAuth(Caller caller, Bytes encoded) {
+        Refusal denied = auth.checkRoot(caller);
+        Refusal refusal = denied != null ? denied : auth.apply(AuthCodec.decode(encoded));
+        return refusal != null ? refusal : new Result.Done(store.revision());
     }
 
     /** Called with each authorized command, before the store applies it. */

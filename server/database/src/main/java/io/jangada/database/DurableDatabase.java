@@ -36,6 +36,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * A {@link Database} that keeps its store in a storage engine. A database that finds no engine
@@ -147,21 +148,21 @@ public final class DurableDatabase extends Database
     }
 
     @Override
-    public Result apply(long index, Bytes command, ResultBudget budget) {
+    public Result apply(Bytes command, Supplier<ResultBudget> budgets) {
         DatabaseEngine engine = requireEngine();
         Fork fork = Commands.asFork(command);
         if (fork != null && RenumberedImage.isNeeded(store(), fork)) {
             return renumber(fork);
         }
         try {
-            return super.apply(index, command, budget);
+            return super.apply(command, budgets);
         } catch (EngineException failure) {
             DatabaseEngine copy = failure.isCorruption() ? salvager.salvageNow() : null;
             if (copy == null) {
                 throw failure;
             }
             switchToSalvaged(engine, copy);
-            return super.apply(index, command, budget);
+            return super.apply(command, budgets);
         }
     }
 
@@ -250,11 +251,13 @@ public final class DurableDatabase extends Database
     /** Returns the engine, and first creates it if there is none. */
     private DatabaseEngine requireEngine() {
         DatabaseEngine engine = current;
-        if (engine == null) {
-            StorageEngine created = directory.create();
-            engine = new DatabaseEngine(created, Store.open(created, cacheBytes));
-            switchTo(engine, auth(), store().sortsEventsByKey());
-        }
+        return engine == null ? createEngine() : engine;
+    }
+
+    private DatabaseEngine createEngine() {
+        StorageEngine created = directory.create();
+        DatabaseEngine engine = new DatabaseEngine(created, Store.open(created, cacheBytes));
+        switchTo(engine, auth(), store().sortsEventsByKey());
         return engine;
     }
 

@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 
 import org.jspecify.annotations.Nullable;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
@@ -18,7 +19,7 @@ final class PeerMessageReader {
     private final int messageBytesMax;
 
     /** The flag and the length, as far as they have arrived. */
-    private long prefix;
+    private final ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES);
 
     private int prefixBytes;
     private byte[] message = EMPTY;
@@ -36,16 +37,16 @@ final class PeerMessageReader {
      * @throws StatusRuntimeException if the message is too large or compressed
      */
     byte @Nullable [] read(ByteBuf data, boolean trustLength) {
-        for (; prefixBytes < PREFIX_BYTES; prefixBytes++) {
-            if (!data.isReadable()) {
-                return null;
-            }
-            prefix = prefix << Byte.SIZE | data.readUnsignedByte();
+        int arriving = Math.min(data.readableBytes(), PREFIX_BYTES - prefixBytes);
+        data.readBytes(prefix.array(), prefixBytes, arriving);
+        prefixBytes += arriving;
+        if (prefixBytes < PREFIX_BYTES) {
+            return null;
         }
-        if (prefix > messageBytesMax) {
+        int length = prefix.getInt(1);
+        if (prefix.get(0) != 0 || length < 0 || length > messageBytesMax) {
             throw describeInvalidPrefix().asRuntimeException();
         }
-        int length = (int) prefix;
         int arrived = messageBytes + Math.min(data.readableBytes(), length - messageBytes);
         if (arrived > message.length) {
             message =
@@ -58,7 +59,6 @@ final class PeerMessageReader {
             return null;
         }
         byte[] complete = message;
-        prefix = 0;
         prefixBytes = 0;
         message = EMPTY;
         messageBytes = 0;
@@ -66,11 +66,12 @@ final class PeerMessageReader {
     }
 
     private Status describeInvalidPrefix() {
-        return prefix >>> Integer.SIZE != 0
+        return prefix.get(0) != 0
                 ? Status.INTERNAL.withDescription("peers do not compress messages")
                 : Status.RESOURCE_EXHAUSTED.withDescription(
                         "a message has %s bytes, and the limit is %s"
-                                .formatted(prefix, messageBytesMax));
+                                .formatted(
+                                        Integer.toUnsignedLong(prefix.getInt(1)), messageBytesMax));
     }
 
     boolean isInsideMessage() {

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * The server's replicated state machine: the database, the members' published attributes and the
@@ -112,7 +113,12 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
     private volatile long attributesBytes;
 
     private final WriteBudgets budgets;
-    private final ResultBudget noResult = ResultBudget.none();
+    private final Supplier<ResultBudget> noResult;
+    private final Supplier<ResultBudget> nextBudget;
+
+    /** The budget that the current command has asked for, if any. */
+    private @Nullable ResultBudget budget;
+
     private final CompactionProgress compactions = new CompactionProgress();
 
     /**
@@ -139,6 +145,9 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         this.standby = new StandbyMachine(database);
         this.isStandby = standby.isStandby();
         this.budgets = budgets;
+        ResultBudget none = ResultBudget.none();
+        this.noResult = () -> none;
+        this.nextBudget = () -> budget = budgets.next();
         this.attributes = attributes;
         this.tokens = tokens;
         this.counters = counters;
@@ -266,12 +275,13 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
      */
     @Override
     public Result apply(long index, Bytes command) {
-        if (Commands.isPutWithoutPrevious(command)) {
-            return apply(index, command, noResult); // Its result has no pair.
+        Result result = apply(index, command, nextBudget);
+        ResultBudget used = budget;
+        if (used == null) {
+            return result;
         }
-        ResultBudget budget = budgets.next();
-        Result result = apply(index, command, budget);
-        if (budget.isExceeded() && result instanceof Result.Answer incomplete) {
+        budget = null;
+        if (used.isExceeded() && result instanceof Result.Answer incomplete) {
             StoredPairs.release(incomplete);
             return DatabaseResultCodec.withoutResponse(incomplete);
         }
@@ -303,17 +313,13 @@ public final class ServerStateMachine implements DurableStateMachine<Result> {
         Result _ = apply(index, command, noResult);
     }
 
-    private Result apply(long index, Bytes command, ResultBudget budget) {
+    private Result apply(long index, Bytes command, Supplier<ResultBudget> limits) {
         // The database's formats are small numbers, and all other tags have the highest bit.
-        boolean isForDatabase = !isStandby && command.size() > 0 && command.at(0) > 0;
-        return isForDatabase
-                ? applyToDatabase(index, command, budget)
-                : applyToServer(index, command, budget);
-    }
-
-    private Result applyToDatabase(long index, Bytes command, ResultBudget budget) {
+        if (isStandby || command.isEmpty() || command.at(0) <= 0) {
+            return applyToServer(index, command, limits.get());
+        }
         long startNanos = System.nanoTime();
-        Result result = database.apply(index, command, budget);
+        Result result = database.apply(command, limits);
         long nanos = System.nanoTime() - startNanos;
         List<ApplyListener> told = recorders;
         if (result instanceof Result.PutResult) {
