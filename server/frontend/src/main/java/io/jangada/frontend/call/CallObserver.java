@@ -21,8 +21,8 @@ public interface CallObserver {
     default void onResult(Result.Answer result) {}
 
     /**
-     * The service has sent a protobuf message, a {@link MessagePart}, a {@link MessageBatch} or a
-     * {@link StreamedMessage}.
+     * The service has sent a protobuf message or its bytes, a {@link MessagePart}, a {@link
+     * MessageBatch} or a {@link StreamedMessage}.
      */
     default void onResponse(Object response) {}
 
@@ -44,6 +44,9 @@ public interface CallObserver {
     /** Returns the size in protobuf's encoding of a request or a response. */
     static int bytesOf(Object message) {
         // A switch over types would make a member's first call wait for a generated class.
+        if (message instanceof byte[] encoded) {
+            return encoded.length;
+        }
         if (message instanceof MessageLite whole) {
             return whole.getSerializedSize();
         }

@@ -27,21 +27,19 @@ final class GrpcTimeout {
      * @throws StatusRuntimeException if it is malformed
      */
     static long nanosOf(HeaderList headers) {
-        AsciiString timeout = RequestHeaders.value(headers, RequestHeaders.TIMEOUT);
+        AsciiString timeout = headers.getLast(RequestHeaders.TIMEOUT);
         if (timeout == null) {
             return NONE;
         }
         int digits = timeout.length() - 1;
-        if (digits < 1 || digits > DIGITS_MAX) {
+        if (digits < 1 || digits > DIGITS_MAX || timeout.charAt(0) < '0') {
             throw malformed(headers);
         }
-        long amount = 0;
-        for (int i = 0; i < digits; i++) {
-            char digit = timeout.charAt(i);
-            if (digit < '0' || digit > '9') {
-                throw malformed(headers);
-            }
-            amount = amount * 10 + (digit - '0');
+        long amount;
+        try {
+            amount = timeout.parseLong(0, digits);
+        } catch (NumberFormatException _) {
+            throw malformed(headers);
         }
         TimeUnit unit =
                 switch (timeout.charAt(digits)) {

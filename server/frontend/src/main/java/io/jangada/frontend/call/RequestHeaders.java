@@ -32,18 +32,9 @@ public final class RequestHeaders {
 
     private RequestHeaders() {}
 
-    /**
-     * Returns the last value of a header, as grpc-java does. Its {@code toString()} would stay in
-     * the connection's table of headers, so use {@link #text} for a string.
-     */
-    public static @Nullable AsciiString value(HeaderList headers, AsciiString name) {
-        CharSequence value = headers.getLast(name);
-        return value == null ? null : AsciiString.of(value);
-    }
-
-    /** Returns a copy of {@link #value}. */
+    /** Copies a header's last value, whose {@code toString()} would stay in HPACK's table. */
     public static @Nullable String text(HeaderList headers, AsciiString name) {
-        AsciiString value = value(headers, name);
+        AsciiString value = headers.getLast(name);
         return value == null ? null : value.toString(0);
     }
 

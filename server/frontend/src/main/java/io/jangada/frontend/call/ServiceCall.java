@@ -172,7 +172,7 @@ public abstract class ServiceCall extends CallContext
             exchange.allowPauses();
         }
         try {
-            method.checks().accept(this);
+            method.checks().check(this);
         } catch (RuntimeException | OutOfMemoryError fault) {
             fail(fault);
         }

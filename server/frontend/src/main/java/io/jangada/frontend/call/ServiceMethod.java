@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.Objects;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A method of the API: its descriptor, the checks of its calls, and its service. */
@@ -19,9 +18,15 @@ public record ServiceMethod(
         MethodDescriptor<?, ?> descriptor,
         boolean hasSingleRequest,
         boolean hasSingleResponse,
-        Consumer<ServiceCall> checks,
+        Checks checks,
         Handler handler,
         @Nullable WireHandler wireHandler) {
+    /** Receives each call at its headers, on its event loop. */
+    public interface Checks {
+        /** Throws the call's status, or {@linkplain ServiceCall#serve serves} it, now or later. */
+        void check(ServiceCall call);
+    }
+
     /** Starts a service, which returns the observer of its requests if it takes a stream. */
     public interface Handler {
         @Nullable StreamObserver<Object> start(
@@ -42,7 +47,7 @@ public record ServiceMethod(
 
     private ServiceMethod(
             MethodDescriptor<?, ?> descriptor,
-            Consumer<ServiceCall> checks,
+            Checks checks,
             Handler handler,
             @Nullable WireHandler wireHandler) {
         this(
@@ -81,11 +86,8 @@ public record ServiceMethod(
                 null);
     }
 
-    /**
-     * Returns this method behind {@code newChecks}, which receive each call at its headers, on its
-     * event loop. They throw its status, or {@linkplain ServiceCall#serve serve} it, now or later.
-     */
-    public ServiceMethod withChecks(Consumer<ServiceCall> newChecks) {
+    /** Returns this method behind {@code newChecks}. */
+    public ServiceMethod withChecks(Checks newChecks) {
         return new ServiceMethod(descriptor, newChecks, handler, wireHandler);
     }
 

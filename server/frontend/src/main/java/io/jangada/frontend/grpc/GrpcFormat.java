@@ -13,7 +13,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/** A successful response with one message: a protobuf object or a {@link MessagePart}. */
+/**
+ * A successful response with one message: a protobuf object, its bytes or a {@link MessagePart}.
+ */
 final class GrpcFormat extends ResponseFormat {
     /** Entry 8 of the static table, ":status: 200", and entry 31, "content-type", with a value. */
     private static final String HEADERS = "\u0088\u000f\u0010\u0010application/grpc";
@@ -30,6 +32,10 @@ final class GrpcFormat extends ResponseFormat {
     public void encode(Object message, ByteBuffer body) {
         int length = body.remaining() - MessageEncoder.GRPC_PREFIX_BYTES;
         body.put((byte) 0).putInt(length);
+        if (message instanceof byte[] encoded) {
+            body.put(encoded);
+            return;
+        }
         if (message instanceof MessagePart part) {
             MessageEncoder.writeProtobuf(part, body);
             return;

@@ -112,10 +112,6 @@ final class ClientConnection {
                 channel.closeFuture().addListener(_ -> server.table.certificates.remove(chain));
     }
 
-    void handle(HttpExchange exchange) {
-        server.handler.handle(exchange);
-    }
-
     /** Refuses a call and counts its heap, because it has no reservation. */
     void refuse(HttpExchange exchange) {
         long bytes =

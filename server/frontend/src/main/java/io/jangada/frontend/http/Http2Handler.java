@@ -69,7 +69,6 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private @Nullable ChannelHandlerContext ownContext;
     private long settingsAckNanos = System.nanoTime() - JUST_READY_NANOS;
     private boolean dismissalScheduled;
-    private long receivedBytes;
 
     private Http2Handler(Http2Codec codec, ClientConnection client, Http2Settings first) {
         super(codec.decoder, codec.encoder, first);
@@ -148,7 +147,6 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         ByteBuf data = (ByteBuf) message;
-        receivedBytes += data.readableBytes();
         frames.scan(data);
         if (data.isReadable() && !floodGuard.admit(context.executor().ticker().nanoTime())) {
             data.release();
@@ -166,7 +164,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-        readGate.afterRead(context.channel(), receivedBytes);
+        readGate.afterRead(context.channel());
         super.channelReadComplete(context);
     }
 
@@ -356,16 +354,21 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
                 short weight,
                 boolean exclusive,
                 int padding,
-                boolean endOfStream) {
+                boolean endOfStream)
+                throws Http2Exception {
             Http2Stream stream = connection().stream(id);
             Http2Exchange exchange = stream.getProperty(exchangeKey);
+            HeaderList fields = (HeaderList) headers;
+            if (exchange == null ? fields.status() != null : fields.hasPseudoHeaders()) {
+                throw Http2Exception.streamError(
+                        id, Http2Error.PROTOCOL_ERROR, "misplaced pseudo-header");
+            }
             if (exchange == null) {
                 if (!client.entry.tryBeginCall()) {
                     reset(id, Http2Error.REFUSED_STREAM);
                     return;
                 }
-                exchange =
-                        new Http2Exchange(client, (HeaderList) headers, Http2Handler.this, stream);
+                exchange = new Http2Exchange(client, fields, Http2Handler.this, stream);
                 stream.setProperty(exchangeKey, exchange);
                 long refusedBefore = client.refusedBytes();
                 client.youngExchanges.add(exchange);

@@ -397,7 +397,7 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     final void start() {
         try {
             if (tryTakeSlot(headers.heapBytes())) {
-                connection.handle(this);
+                connection.server.handler.handle(this);
             } else {
                 markShed();
                 connection.refuse(this);

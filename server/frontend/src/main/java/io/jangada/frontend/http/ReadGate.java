@@ -40,17 +40,14 @@ final class ReadGate {
         return followsPause;
     }
 
-    /**
-     * @param receivedBytes all that the client has sent so far
-     */
-    void afterRead(Channel channel, long receivedBytes) {
-        followsPause = shed && receivedBytes - receivedBytesAtShedding < PAUSE_BYTES_MAX;
+    void afterRead(Channel channel) {
+        followsPause = shed && meter.receivedBytes - receivedBytesAtShedding < PAUSE_BYTES_MAX;
         if (followsPause) {
             pause(channel);
         }
         if (shed) {
             shed = false;
-            receivedBytesAtShedding = receivedBytes;
+            receivedBytesAtShedding = meter.receivedBytes;
         }
     }
 

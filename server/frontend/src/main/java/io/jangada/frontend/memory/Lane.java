@@ -65,6 +65,9 @@ final class Lane {
     final long guaranteedBytes;
     long usedBytes;
 
+    /** The part of {@link #usedBytes} beyond the guarantee. */
+    long pooledBytes;
+
     /** The part of {@link #usedBytes} that waiters will not release before they are served. */
     long waitingBytes;
 
@@ -105,10 +108,6 @@ final class Lane {
         this.large = large;
         this.guaranteedBytes = guaranteedBytes;
         this.refusedNanos = nowNanos - SLOW_NANOS;
-    }
-
-    long pooledBytes() {
-        return Math.max(0, usedBytes - guaranteedBytes);
     }
 
     int waiterCount() {
@@ -178,11 +177,8 @@ final class Lane {
         }
     }
 
-    /** Returns the order whose first waiter is to be served now, or null. */
+    /** Of a lane with waiters, returns the order whose first is to be served now, or null. */
     @Nullable Order next(Predicate<Waiter> fits) {
-        if (waiterCount() == 0) {
-            return null;
-        }
         Order due = growing.waiters.isEmpty() ? orderThatHoldsLeast() : growing;
         Waiter first = due.waiters.getFirst();
         if (fits.test(first)) {

@@ -64,6 +64,9 @@ public final class MemoryAccount {
     private long lastingBytes;
     private long transientBytes;
 
+    /** The waiters of all lanes. Guarded by this. */
+    int waiters;
+
     /**
      * @param advice how the operator gets more memory, as the last clause of an error message
      */
@@ -193,7 +196,7 @@ public final class MemoryAccount {
     synchronized boolean isContended(Lane own, @Nullable ClientMemory ignored) {
         long now = nowNanos();
         return own.lacksMemory(ignored, now)
-                || ((own.pooledBytes() > 0 || own.equals(quietReserve))
+                || ((own.pooledBytes > 0 || own.equals(quietReserve))
                         && lanes.stream()
                                 .anyMatch(
                                         each -> !each.equals(own) && each.lacksMemory(null, now)));
@@ -234,17 +237,22 @@ public final class MemoryAccount {
     }
 
     void charge(Lane lane, long growth) {
-        long pooledBefore = lane.pooledBytes();
+        long pooledBefore = lane.pooledBytes;
         lane.usedBytes += growth;
+        lane.pooledBytes = Math.max(0, lane.usedBytes - lane.guaranteedBytes);
         if (lane.kind.mode == Mode.LASTING) {
-            lastingBytes += lane.pooledBytes() - pooledBefore;
+            lastingBytes += lane.pooledBytes - pooledBefore;
         } else {
-            transientBytes += lane.pooledBytes() - pooledBefore;
+            transientBytes += lane.pooledBytes - pooledBefore;
         }
     }
 
     void serveWaiters() {
-        for (Order order = nextThatFits(); order != null; order = nextThatFits()) {
+        while (waiters > 0) {
+            Order order = nextThatFits();
+            if (order == null) {
+                return;
+            }
             Waiter next = order.waiters.getFirst();
             next.reservation().move(next.lane(), next.bytes(), order);
             next.lane().onServed(order);
@@ -261,11 +269,11 @@ public final class MemoryAccount {
         Order best = null;
         long leastBytes = Long.MAX_VALUE;
         for (Lane lane : lanes) {
-            boolean isCandidate = lane.waiterCount() > 0 && lane.pooledBytes() <= leastBytes;
+            boolean isCandidate = lane.waiterCount() > 0 && lane.pooledBytes <= leastBytes;
             Order order = isCandidate ? lane.next(this::fits) : null;
             if (order != null) {
                 best = order;
-                leastBytes = lane.pooledBytes();
+                leastBytes = lane.pooledBytes;
             }
         }
         return best;
@@ -321,6 +329,6 @@ public final class MemoryAccount {
     }
 
     private long pooledBytes(MemoryKind kind) {
-        return lane(kind, false).pooledBytes() + lane(kind, true).pooledBytes();
+        return lane(kind, false).pooledBytes + lane(kind, true).pooledBytes;
     }
 }

@@ -70,6 +70,7 @@ public final class Reservation implements AutoCloseable {
                 next.onRefused(client, account.nowNanos());
             } else {
                 waiter = next.add(this, newBytes, onGranted);
+                account.waiters++;
             }
             account.serveWaiters();
             return granted;
@@ -205,6 +206,7 @@ public final class Reservation implements AutoCloseable {
         if (waiter != null) {
             waiter.lane().remove(waiter);
             waiter = null;
+            account.waiters--;
         }
     }
 }

@@ -29,7 +29,6 @@ import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /** The order of a call's checks, observers and service, over a real connection. */
 final class ServiceCallTest {
@@ -57,7 +56,7 @@ final class ServiceCallTest {
             };
 
     /** The client's window is so small that a response takes many frames. */
-    private ManagedChannel serve(ServiceMethod method, Consumer<ServiceCall> checks) {
+    private ManagedChannel serve(ServiceMethod method, ServiceMethod.Checks checks) {
         HttpServer server = TestHttpServer.start(List.of(method.withChecks(checks)));
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress(server.addresses().getFirst())

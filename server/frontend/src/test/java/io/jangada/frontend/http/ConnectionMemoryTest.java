@@ -228,7 +228,7 @@ final class ConnectionMemoryTest {
         String insertion = "@\1a\1b";
         String firstEntry = Character.toString(0x80 | 62);
         client.send(callWith(1, GET_ROOT + insertion) + callWith(3, GET_ROOT + firstEntry));
-        assertThat(exchanges).hasSize(2).allMatch(each -> each.headers().contains("a", "b"));
+        assertThat(exchanges).hasSize(2).allMatch(each -> "b".equals(each.header("a")));
         assertThat(used()).isGreaterThan(withEmptyTable);
 
         String sizeZero = Character.toString(0x20);

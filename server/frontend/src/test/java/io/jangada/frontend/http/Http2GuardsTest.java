@@ -171,6 +171,24 @@ final class Http2GuardsTest {
         assertOtherWorkGoesOn();
     }
 
+    /** Entry 8 of HPACK's static table is a status, and entry 2 a method. */
+    @Test
+    void misplacedPseudoHeadersFailOnlyTheirCall() {
+        int last = Http2Flags.END_HEADERS | Http2Flags.END_STREAM;
+        client.send(frame(Http2FrameTypes.HEADERS, last, 3, "\u0088"));
+        client.send(open(5, "") + frame(Http2FrameTypes.HEADERS, last, 5, "\u0082"));
+        client.send(open(7, "") + frame(Http2FrameTypes.HEADERS, last, 7, "\0\1a\1b"));
+        client.send(frame(Http2FrameTypes.HEADERS, last, 9, "\0\2:a\1b"));
+
+        assertThat(client.received())
+                .contains(reset(3, Http2Error.PROTOCOL_ERROR))
+                .contains(reset(5, Http2Error.PROTOCOL_ERROR))
+                .doesNotContain(reset(7, Http2Error.PROTOCOL_ERROR))
+                .contains(reset(9, Http2Error.PROTOCOL_ERROR));
+        assertThat(exchanges).hasSize(3);
+        assertOtherWorkGoesOn();
+    }
+
     @Test
     void oversizedHeadersFailOnlyTheirCall() {
         String fields = ("\0\1a\100" + "x".repeat(64)).repeat(200);

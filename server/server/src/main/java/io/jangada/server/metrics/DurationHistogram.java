@@ -43,11 +43,8 @@ public final class DurationHistogram {
     }
 
     public void record(long durationNanos) {
-        int bucket = 0;
-        while (bucket < boundsNanos.length && durationNanos > boundsNanos[bucket]) {
-            bucket++;
-        }
-        counts.incrementAndGet(bucket);
+        int found = Arrays.binarySearch(boundsNanos, durationNanos);
+        counts.incrementAndGet(found < 0 ? -found - 1 : found);
         sumNanos.add(durationNanos);
     }
 

@@ -10,7 +10,6 @@ import io.jangada.api.etcdserverpb.RequestOp;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.CallObserver;
-import io.jangada.frontend.call.RequestHeaders;
 import io.jangada.frontend.streaming.MessageBatch;
 import io.netty.util.AsciiString;
 
@@ -130,7 +129,7 @@ public final class GrpcMethodCounters implements CallObserver {
     /** Counts a call from its start to its status. */
     public void start(CallContext call) {
         started.increment();
-        versions.count(RequestHeaders.value(call.headers(), VERSION), isUnary);
+        versions.count(call.headers().getLast(VERSION), isUnary);
         call.observe(this);
         if (readOnlyTxns != null) {
             call.observe(new TxnTimer());

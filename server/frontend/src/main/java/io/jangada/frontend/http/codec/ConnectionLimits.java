@@ -5,8 +5,6 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
-import io.netty.handler.codec.http2.Http2FrameReader;
 
 import jdk.net.ExtendedSocketOptions;
 
@@ -43,7 +41,7 @@ public final class ConnectionLimits {
 
     static final int KEEPALIVE_PROBES = 8;
 
-    private static final int SMALL_CONTINUATIONS_MAX = 16;
+    static final int SMALL_CONTINUATIONS_MAX = 16;
     private static final int CHUNK_BYTES_MAX = 64 << 10;
 
     private ConnectionLimits() {}
@@ -76,9 +74,5 @@ public final class ConnectionLimits {
                 .setStrictLineParsing(false) // Chunks still need CRLF.
                 .setAllowDuplicateContentLengths(true) // if they are equal
                 .setUseRfc9112TransferEncoding(true);
-    }
-
-    static Http2FrameReader newHttp2Reader(MeteredHeadersDecoder headers) {
-        return new DefaultHttp2FrameReader(headers, SMALL_CONTINUATIONS_MAX);
     }
 }

@@ -42,7 +42,7 @@ public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
     static final int FRAME_HEAP_BYTES = 512;
 
     private final ResponseHeadersEncoder hpack = new ResponseHeadersEncoder();
-    private final Http2FrameWriter writer = new Writer();
+    final Http2FrameWriter writer = new Writer();
 
     /** Null while this handler is not in a pipeline. */
     private @Nullable ChannelHandlerContext ownContext;
@@ -74,10 +74,6 @@ public final class FrameBatcher extends ChannelOutboundHandlerAdapter {
         public void operationComplete(Future<? super Void> sent) {
             unsentFrames -= frameCount;
         }
-    }
-
-    Http2FrameWriter writer() {
-        return writer;
     }
 
     /** Returns the heap of the batched frames that the socket has not taken. */

@@ -11,10 +11,11 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * The headers of a request in one array, where Netty's class takes an object for each. It keeps
+ * The headers of a request in two arrays, where Netty's class takes an object for each. It keeps
  * Netty's validation. Only {@link #add} changes it. It supports iteration and {@link #get}, with
  * what Netty derives from those two, and the queries below.
  */
@@ -25,10 +26,8 @@ public final class HeaderList extends DefaultHttp2Headers {
     /** A field's two strings and their arrays, without the text. */
     private static final int FIELD_HEAP_BYTES = 96;
 
-    /** Names and values in turn. */
-    private CharSequence[] fields = new CharSequence[2 * INITIAL_FIELDS];
-
-    private int end;
+    private final List<AsciiString> names = new ArrayList<>(INITIAL_FIELDS);
+    private CharSequence[] values = new CharSequence[INITIAL_FIELDS];
     private int heapBytes;
 
     public HeaderList(boolean validate) {
@@ -48,101 +47,58 @@ public final class HeaderList extends DefaultHttp2Headers {
     public Http2Headers add(CharSequence name, CharSequence value) {
         validateName(nameValidator(), /* forAdd= */ true, name);
         validateValue(valueValidator(), name, value);
-        if (end == fields.length) {
-            fields = Arrays.copyOf(fields, 2 * end);
+        int at = names.size();
+        if (at == values.length) {
+            values = Arrays.copyOf(values, 2 * at);
         }
-        fields[end++] = name;
-        fields[end++] = value;
+        names.add(AsciiString.of(name));
+        values[at] = value;
         heapBytes += heapBytesOf(name, value);
         return this;
     }
 
-    /** Returns the index of the first field with this name from {@code start} on, or the end. */
-    private int find(CharSequence name, int start) {
-        int at = start;
-        while (at < end && !AsciiString.contentEquals(fields[at], name)) {
-            at += 2;
-        }
-        return at;
-    }
-
     @Override
     public @Nullable CharSequence get(CharSequence name) {
-        int at = find(name, 0);
-        return at < end ? fields[at + 1] : null;
+        int at = names.indexOf(AsciiString.of(name));
+        return at < 0 ? null : values[at];
     }
 
-    public @Nullable CharSequence getLast(CharSequence name) {
-        CharSequence last = null;
-        for (int at = find(name, 0); at < end; at = find(name, at + 2)) {
-            last = fields[at + 1];
-        }
-        return last;
+    /** Returns the value that grpc-java would. For a string, use {@code RequestHeaders.text}. */
+    public @Nullable AsciiString getLast(AsciiString name) {
+        int at = names.lastIndexOf(name);
+        return at < 0 ? null : AsciiString.of(values[at]);
     }
 
     @Override
     public List<CharSequence> getAll(CharSequence name) {
-        int first = find(name, 0);
-        List<CharSequence> values = first < end ? new ArrayList<>() : List.of();
-        for (int at = first; at < end; at = find(name, at + 2)) {
-            values.add(fields[at + 1]);
+        if (get(name) == null) {
+            return List.of();
         }
-        return values;
+        return fields().filter(field -> AsciiString.contentEquals(field.getKey(), name))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
-    @Override
-    public boolean contains(CharSequence name, CharSequence value) {
-        return getAll(name).stream().anyMatch(each -> AsciiString.contentEquals(each, value));
+    public boolean hasPseudoHeaders() {
+        return names.stream().anyMatch(PseudoHeaderName::hasPseudoHeaderFormat);
     }
 
     @Override
     public int size() {
-        return end / 2;
+        return names.size();
     }
 
     @Override
     public boolean isEmpty() {
-        return end == 0;
+        return names.isEmpty();
     }
 
-    /**
-     * Netty iterates over each request's headers to validate them. As in its {@code
-     * ReadOnlyHttp2Headers}, an entry is valid only until the iterator moves on.
-     */
     @Override
     public Iterator<Map.Entry<CharSequence, CharSequence>> iterator() {
-        return new Cursor();
+        return fields().iterator();
     }
 
-    private final class Cursor
-            implements Iterator<Map.Entry<CharSequence, CharSequence>>,
-                    Map.Entry<CharSequence, CharSequence> {
-        private int at = -2;
-
-        @Override
-        public boolean hasNext() {
-            return at + 2 < end;
-        }
-
-        @Override
-        public Cursor next() {
-            at = Objects.checkIndex(at + 2, end);
-            return this;
-        }
-
-        @Override
-        public CharSequence getKey() {
-            return fields[at];
-        }
-
-        @Override
-        public CharSequence getValue() {
-            return fields[at + 1];
-        }
-
-        @Override
-        public CharSequence setValue(CharSequence value) {
-            throw new UnsupportedOperationException("only add changes the headers");
-        }
+    private Stream<Map.Entry<CharSequence, CharSequence>> fields() {
+        return IntStream.range(0, size()).mapToObj(at -> Map.entry(names.get(at), values[at]));
     }
 }

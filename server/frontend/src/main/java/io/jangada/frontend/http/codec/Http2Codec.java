@@ -3,6 +3,7 @@ package io.jangada.frontend.http.codec;
 import io.netty.handler.codec.http2.DefaultHttp2Connection;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionDecoder;
 import io.netty.handler.codec.http2.DefaultHttp2ConnectionEncoder;
+import io.netty.handler.codec.http2.DefaultHttp2FrameReader;
 import io.netty.handler.codec.http2.DefaultHttp2LocalFlowController;
 import io.netty.handler.codec.http2.DefaultHttp2RemoteFlowController;
 import io.netty.handler.codec.http2.Http2Connection;
@@ -30,7 +31,7 @@ public final class Http2Codec {
     public final Http2ConnectionEncoder encoder;
     public final Http2ConnectionDecoder decoder;
 
-    private Http2Codec(boolean server, long remoteStreamsMax, boolean autoAckPing) {
+    private Http2Codec(boolean server, long remoteStreamsMax, boolean clientPort) {
         Http2Connection streams = new DefaultHttp2Connection(server);
         // Clients of etcd set no priorities, and Netty's default keeps a tree of them.
         var distributor = new UniformStreamByteDistributor(streams);
@@ -43,28 +44,32 @@ public final class Http2Codec {
                                 DefaultHttp2LocalFlowController.DEFAULT_WINDOW_UPDATE_RATIO,
                                 /* autoRefillConnectionWindow= */ true));
         streams.remote().maxActiveStreams(Math.clamp(remoteStreamsMax, 0, Integer.MAX_VALUE));
-        encoder = new DefaultHttp2ConnectionEncoder(streams, batcher.writer());
+        var frames = new DefaultHttp2FrameReader(headers, ConnectionLimits.SMALL_CONTINUATIONS_MAX);
+        encoder = new DefaultHttp2ConnectionEncoder(streams, batcher.writer);
         decoder =
                 new DefaultHttp2ConnectionDecoder(
                         streams,
                         encoder,
-                        ConnectionLimits.newHttp2Reader(headers),
+                        frames,
                         Http2PromisedRequestVerifier.ALWAYS_VERIFY,
                         /* autoAckSettings= */ true,
-                        autoAckPing,
-                        /* validateHeaders= */ true);
+                        /* autoAckPing= */ !clientPort,
+                        /* validateHeaders= */ !clientPort);
     }
 
     public static Http2Codec forServer(long streamsMax) {
-        return new Http2Codec(true, streamsMax, /* autoAckPing= */ true);
+        return new Http2Codec(true, streamsMax, /* clientPort= */ false);
     }
 
-    /** Like {@link #forServer}, but leaves pings to a {@code PingAcknowledger}. */
+    /**
+     * Like {@link #forServer}, but leaves pings to a {@code PingAcknowledger}. The listener must
+     * reject a request with a status, and trailers with pseudo-headers.
+     */
     public static Http2Codec forClientPort(long streamsMax) {
-        return new Http2Codec(true, streamsMax, /* autoAckPing= */ false);
+        return new Http2Codec(true, streamsMax, /* clientPort= */ true);
     }
 
     public static Http2Codec forClient() {
-        return new Http2Codec(false, 0, /* autoAckPing= */ true);
+        return new Http2Codec(false, 0, /* clientPort= */ false);
     }
 }

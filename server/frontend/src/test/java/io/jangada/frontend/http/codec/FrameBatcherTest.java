@@ -47,7 +47,7 @@ final class FrameBatcherTest {
 
     @Test
     void writesTheSameBytesAsNetty() {
-        assertThat(writeRandomFrames(batcher.writer()))
+        assertThat(writeRandomFrames(batcher.writer))
                 .isEqualTo(
                         writeRandomFrames(
                                 new DefaultHttp2FrameWriter(new ResponseHeadersEncoder())));
@@ -97,7 +97,7 @@ final class FrameBatcherTest {
 
     private ChannelFuture writeData(int bytes) {
         ByteBuf data = Unpooled.wrappedBuffer(new byte[bytes]);
-        return batcher.writer().writeData(context, 1, data, 0, false, context.newPromise());
+        return batcher.writer.writeData(context, 1, data, 0, false, context.newPromise());
     }
 
     @Test

@@ -35,8 +35,8 @@ final class HeaderListTest {
             assertThat(list.getLong(name, -1)).isEqualTo(nettys.getLong(name, -1));
             assertThat(list.getAll(AsciiString.of(name))).isEqualTo(nettys.getAll(name));
         }
-        assertThat(list.getLast("name-1")).hasToString("81");
-        assertThat(list.getLast("name-40")).isNull();
+        assertThat((CharSequence) list.getLast(AsciiString.of("name-1"))).hasToString("81");
+        assertThat((CharSequence) list.getLast(AsciiString.of("name-40"))).isNull();
     }
 
     @ParameterizedTest

@@ -65,7 +65,7 @@ public final class KvService {
                 ServiceMethod.of(KVGrpc.getRangeMethod(), this::range)
                         .withWireHandler(this::tryGet),
                 ServiceMethod.of(KVGrpc.getRangeStreamMethod(), this::rangeStream),
-                ServiceMethod.of(KVGrpc.getPutMethod(), this::put).withWireHandler(this::tryPut),
+                ServiceMethod.of(KVGrpc.getPutMethod(), this::put).withWireHandler(new WirePut()),
                 ServiceMethod.of(KVGrpc.getDeleteRangeMethod(), this::deleteRange),
                 ServiceMethod.of(KVGrpc.getTxnMethod(), this::txn),
                 ServiceMethod.of(KVGrpc.getCompactMethod(), this::compact));
@@ -76,25 +76,29 @@ public final class KvService {
     }
 
     /** Proposes a put straight from its bytes, unless something may refuse it or has to log it. */
-    private boolean tryPut(ServiceCall call, ByteBuf request) {
-        ServingState state = executor.replica().tracker().current();
-        if (!state.takesWrites() || !(call.observer() instanceof GrpcMethodCounters counters)) {
-            return false;
+    private final class WirePut implements ServiceMethod.WireHandler {
+        @Override
+        public boolean tryServe(ServiceCall call, ByteBuf request) {
+            ServingState state = executor.replica().tracker().current();
+            if (!state.takesWrites() || !(call.observer() instanceof GrpcMethodCounters counters)) {
+                return false;
+            }
+            int requestBytes = request.readableBytes();
+            PutEntry put = WireRequests.toPutEntry(request, state.quotaBytes());
+            if (put == null) {
+                return false;
+            }
+            boolean anonymous = !state.isAuthEnabled() && call.userName().isEmpty();
+            Bytes entry = anonymous ? put.bytes() : authorize(call.caller(), put);
+            if (entry != null) {
+                counters.countRequest(requestBytes);
+                KvWrite write = new KvWrite(executor, call, call);
+                write.isFromWire = true;
+                write.entryArray = anonymous ? put.array() : null;
+                write.enqueue(entry, entry.size());
+            }
+            return entry != null;
         }
-        int requestBytes = request.readableBytes();
-        PutEntry put = WireRequests.toPutEntry(request, state.quotaBytes());
-        if (put == null) {
-            return false;
-        }
-        boolean anonymous = !state.isAuthEnabled() && call.userName().isEmpty();
-        Bytes entry = anonymous ? put.bytes() : authorize(call.caller(), put);
-        if (entry != null) {
-            counters.countRequest(requestBytes);
-            KvWrite write = new KvWrite(executor, call, call);
-            write.entryArray = anonymous ? put.array() : null;
-            write.enqueue(entry, entry.size());
-        }
-        return entry != null;
     }
 
     /** Returns the entry with its caller, or null. The check of a lease may need the disk. */

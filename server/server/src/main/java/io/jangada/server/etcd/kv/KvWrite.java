@@ -16,6 +16,9 @@ final class KvWrite extends Proposal {
     /** Null if the call's own memory covers the response. */
     private @Nullable LargeWriteResult large;
 
+    /** Whether the call is gRPC, and its observer only counts. */
+    boolean isFromWire;
+
     KvWrite(RequestExecutor executor, CallContext call, StreamObserver<Object> out) {
         super(executor, call);
         this.out = out;
@@ -35,9 +38,13 @@ final class KvWrite extends Proposal {
 
     @Override
     protected void onApplied(long index, Result.Answer result) {
-        call.observer().onResult(result);
+        if (!isFromWire) {
+            call.observer().onResult(result);
+        }
         if (large == null && result instanceof Result.PutResult put && put.prev() == null) {
-            out.onNext(executor.headerField(put.revision()));
+            long revision = put.revision();
+            out.onNext(
+                    isFromWire ? executor.encodeHeader(revision) : executor.headerField(revision));
             out.onCompleted();
         } else if (large == null && !DatabaseResultCodec.isWithoutResponse(result)) {
             KvResponder.send(executor, out, result);

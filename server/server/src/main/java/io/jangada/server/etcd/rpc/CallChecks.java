@@ -84,27 +84,31 @@ public final class CallChecks {
             GrpcMethodCounters counters,
             @Nullable Consumer<ServiceCall> logs) {
         MethodRules rules = MethodRules.of(method.descriptor());
-        return method.withChecks(call -> {
-            counters.start(call);
-            if (logs != null) {
-                logs.accept(call);
-            }
-            call.startDeadline();
-            ServingState state = replica.tracker().current();
-            if (!rules.isOrdinary()
-                    || !state.takesWrites()
-                    || SessionHeaderParser.arePresent(call.headers())) {
-                checkHeaders(call, rules);
-            } else if (state.isAuthEnabled()
-                    || strict
-                    || authenticator.certificateAuth()
-                    || activity.isSampling()
-                    || hasToken(call.headers())) {
-                authenticate(call, rules);
-            } else {
-                call.serve();
-            }
-        });
+        return method.withChecks(
+                new ServiceMethod.Checks() {
+                    @Override
+                    public void check(ServiceCall call) {
+                        counters.start(call);
+                        if (logs != null) {
+                            logs.accept(call);
+                        }
+                        call.startDeadline();
+                        ServingState state = replica.tracker().current();
+                        if (!rules.isOrdinary()
+                                || !state.takesWrites()
+                                || SessionHeaderParser.arePresent(call.headers())) {
+                            checkHeaders(call, rules);
+                        } else if (state.isAuthEnabled()
+                                || strict
+                                || authenticator.certificateAuth()
+                                || activity.isSampling()
+                                || hasToken(call.headers())) {
+                            authenticate(call, rules);
+                        } else {
+                            call.serve();
+                        }
+                    }
+                });
     }
 
     private static boolean hasToken(Http2Headers headers) {
@@ -177,7 +181,7 @@ public final class CallChecks {
      * is no leader.
      */
     static boolean requiresLeader(CallContext call, MethodRules rules) {
-        AsciiString option = RequestHeaders.value(call.headers(), RequestHeaders.HAS_LEADER);
+        AsciiString option = call.headers().getLast(RequestHeaders.HAS_LEADER);
         return option != null
                 && option.contentEquals("true")
                 && !(rules.is(Trait.LOGIN) && call.clientKind() == ClientKind.GO);

@@ -142,6 +142,12 @@ public final class RequestExecutor {
                 replica.node().publishedStatus().currentTerm());
     }
 
+    /** Returns a response that has only {@link #headerField}, in protobuf's encoding. */
+    public byte[] encodeHeader(long revision) {
+        long term = replica.node().publishedStatus().currentTerm();
+        return HeaderField.encode(replica.clusterId(), replica.self().value(), revision, term);
+    }
+
     /** Returns a response header with the current revision of the store. */
     public ResponseHeader header() {
         return header(replica.store().revision());

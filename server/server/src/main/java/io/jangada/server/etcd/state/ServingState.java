@@ -20,6 +20,8 @@ import io.jangada.node.Readiness.Cause;
  * @param unreadyNanos for how long the member has been worse than another, or 0
  * @param isLearner whether it stays a learner until it is promoted, and serves only local reads
  * @param isFull whether the quota or a full disk stops the commands that grow the store
+ * @param takesWrites whether the member is in ordinary service: ready, a voter, writable and not
+ *     full
  */
 public record ServingState(
         Readiness readiness,
@@ -37,6 +39,7 @@ public record ServingState(
         Access access,
         boolean isAuthEnabled,
         boolean isFull,
+        boolean takesWrites,
         long quotaBytes) {
     /** An election with one split vote, or a short catch-up, usually ends within this many. */
     static final int GRACE_ELECTION_TIMEOUTS = 3;
@@ -59,14 +62,6 @@ public record ServingState(
 
     public boolean isReadOnly() {
         return access != Access.READ_WRITE;
-    }
-
-    /** Whether the member is in ordinary service: ready, a voter, writable and not full. */
-    public boolean takesWrites() {
-        return readiness.cause() == Cause.NONE
-                && access == Access.READ_WRITE
-                && !isLearner
-                && !isFull;
     }
 
     /** Whether another member may serve better. A short election is no reason. */

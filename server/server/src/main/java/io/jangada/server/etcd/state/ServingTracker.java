@@ -7,6 +7,7 @@ import io.jangada.node.Readiness.Cause;
 import io.jangada.node.internal.member.NodeRuntime;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.raft.Members;
+import io.jangada.server.etcd.state.ServingState.Access;
 
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +102,9 @@ public final class ServingTracker {
         boolean isAsGoodAsAny =
                 readiness.isReady()
                         || (isReadable && cause != Cause.NO_LEADER && !node.isOutpaced());
+        boolean isLearner = replica.memberView().isLearner(replica.self());
+        Access access = replica.standby().access();
+        boolean isFull = replica.isFull();
         Observation seen = last;
         return new ServingState(
                 readiness,
@@ -115,10 +119,11 @@ public final class ServingTracker {
                 seen.ready() || isAsGoodAsAny ? 0 : clock.now() - seen.readyNanos(),
                 electionTimeoutNanos,
                 members.all().equals(Set.of(replica.self())),
-                replica.memberView().isLearner(replica.self()),
-                replica.standby().access(),
+                isLearner,
+                access,
                 replica.auth().isEnabled(),
-                replica.isFull(),
+                isFull,
+                cause == Cause.NONE && access == Access.READ_WRITE && !isLearner && !isFull,
                 replica.quotaBytes());
     }
 

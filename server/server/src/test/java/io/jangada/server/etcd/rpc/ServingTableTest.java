@@ -38,6 +38,7 @@ final class ServingTableTest {
                 ServingState.Access.READ_WRITE,
                 /* isAuthEnabled= */ false,
                 /* isFull= */ false,
+                /* takesWrites= */ false,
                 Long.MAX_VALUE);
     }
 
