@@ -16,6 +16,7 @@ import io.jangada.raft.Sizes;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+import java.util.ArrayList;
 import java.util.List;
 
 /** The log's cache keeps only a tail of the entries that no follower or applier waits for. */
@@ -69,10 +70,31 @@ final class EntryCacheReleaseTest {
     }
 
     @Test
+    void findsItsNewestEntriesAfterItHasMovedAndOverwrittenThem() {
+        WalEntryCache cache = new WalEntryCache(10 * 4, 0);
+        List<Payload> log = new ArrayList<>();
+        for (int write = 1; write <= 200; write++) {
+            if (write % 50 == 0) {
+                log.subList(log.size() - 30, log.size()).clear();
+            }
+            Payload payload = new Payload(Payload.Kind.COMMAND, Bytes.utf8("" + (1000 + write)));
+            Entries entries = Entries.of(log.size() + 1, write, Sizes.of(4, 4));
+            cache.append(write, entries, new Payload[] {payload, payload}, write);
+            log.addAll(List.of(payload, payload));
+
+            int held = Math.min(10, 2 * (write < 50 ? write : write % 50 + 1));
+            int dropped = log.size() - held;
+            assertThat(cache.range(dropped + 1, log.size()))
+                    .isEqualTo(log.subList(dropped, log.size()));
+            assertThat(cache.range(dropped, log.size())).isNull();
+        }
+    }
+
+    @Test
     void keepsEntriesUntilTheyAreDurable() {
         WalEntryCache cache = new WalEntryCache(8 * TAIL_BYTES, 0);
         Payload large = new Payload(Payload.Kind.COMMAND, Bytes.owned(new byte[2 << 20]));
-        cache.append(1, Entries.of(1, 1, Sizes.of(large.size())), List.of(large), 0);
+        cache.append(1, Entries.of(1, 1, Sizes.of(large.size())), new Payload[] {large}, 0);
 
         cache.release(1, 0);
         assertThat(cache.range(1, 1)).containsExactly(large);

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongUnaryOperator;
 
 /**
  * Applies committed entries to the state machine, in order and exactly once, on the apply thread.
@@ -127,9 +126,9 @@ public final class Applier<R> implements Agent {
         restores.allowImport(shared, target);
     }
 
-    /** Queues committed payloads, the first of which has index {@code first}. Driver thread. */
-    public void apply(long first, List<Payload> payloads, LongUnaryOperator termAt) {
-        queue.addEntries(first, payloads, termAt);
+    /** Queues committed payloads of one term, from index {@code first} on. Driver thread. */
+    public void apply(long first, List<Payload> payloads, long term) {
+        queue.add(new EntryBatch(first, term, payloads));
         wake.run();
     }
 

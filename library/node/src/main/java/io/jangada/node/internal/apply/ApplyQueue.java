@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.LongUnaryOperator;
 
 /** The work that the driver has queued for the apply thread, which takes it in order. */
 final class ApplyQueue {
@@ -31,24 +30,7 @@ final class ApplyQueue {
     /** The payload bytes that have left the queue since {@link #takeRemovedBytes}. Apply thread. */
     private long removedBytes;
 
-    // The driver calls the following methods.
-
-    /** Copies the terms out of the log, which only the driver may read. */
-    void addEntries(long first, List<Payload> payloads, LongUnaryOperator termAt) {
-        long lastTerm = termAt.applyAsLong(first + payloads.size() - 1);
-        int start = 0;
-        for (long term; (term = termAt.applyAsLong(first + start)) != lastTerm; ) {
-            int end = start + 1;
-            while (termAt.applyAsLong(first + end) == term) {
-                end++;
-            }
-            add(new EntryBatch(first + start, term, payloads.subList(start, end)));
-            start = end;
-        }
-        List<Payload> rest = start == 0 ? payloads : payloads.subList(start, payloads.size());
-        add(new EntryBatch(first + start, lastTerm, rest));
-    }
-
+    /** Driver thread. */
     synchronized void add(Work work) {
         incoming.add(work);
     }
@@ -70,12 +52,10 @@ final class ApplyQueue {
         admitted.remove();
     }
 
-    /** Removes the first {@code count} entries, of the first item. */
-    void remove(EntryBatch batch, int count) {
+    /** Removes the first {@code count} entries, of the first item, which have {@code bytes}. */
+    void remove(EntryBatch batch, int count, long bytes) {
         admitted.remove();
-        for (int i = 0; i < count; i++) {
-            removedBytes += batch.payloads.get(i).size();
-        }
+        removedBytes += bytes;
         int size = batch.payloads.size();
         if (count < size) {
             List<Payload> rest = batch.payloads.subList(count, size);
@@ -89,7 +69,8 @@ final class ApplyQueue {
             return false;
         }
         while (admitted.peek() instanceof EntryBatch batch) {
-            remove(batch, batch.payloads.size());
+            admitted.remove();
+            removedBytes += batch.payloads.stream().mapToLong(Payload::size).sum();
         }
         return true;
     }

@@ -101,12 +101,15 @@ final class BatchApplier<R> {
         term = queued.term();
         boolean hasRoom = true;
         int done = 0;
+        long bytes = 0;
         while (hasRoom && done < queued.payloads().size()) {
-            applyEntry(queued.payloads().get(done++));
+            Payload payload = queued.payloads().get(done++);
+            applyEntry(payload);
+            bytes += payload.size();
             hasRoom = marker == null && !adapter.isBatchFull() && clock.now() - deadline < 0;
             hasRoom &= !snapshotDue;
         }
-        queue.remove(queued, done);
+        queue.remove(queued, done, bytes);
         return hasRoom;
     }
 

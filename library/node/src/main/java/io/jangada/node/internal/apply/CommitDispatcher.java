@@ -8,10 +8,10 @@ import io.jangada.node.internal.queue.DriverInbox.FetchedToApply;
 import io.jangada.node.internal.storage.WriteAheadLog;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Entries;
+import io.jangada.raft.internal.Raft;
 import io.jangada.raft.internal.check.Check;
 
 import java.util.List;
-import java.util.function.LongUnaryOperator;
 
 /**
  * Passes committed entries to the applier, with at most {@link Config#applyBytesMax} outstanding.
@@ -27,7 +27,7 @@ public final class CommitDispatcher<R> {
     private final DriverInbox inbox;
     private final Config config;
     private final MemoryShare account;
-    private final LongUnaryOperator termAt;
+    private final Raft raft;
     private volatile long commitIndex;
     private long dispatchedIndex;
 
@@ -60,11 +60,11 @@ public final class CommitDispatcher<R> {
             DriverInbox inbox,
             Config config,
             MemoryShare account,
-            LongUnaryOperator termAt,
+            Raft raft,
             DamagedEntries damaged,
             long index) {
         this.damaged = damaged;
-        this.termAt = termAt;
+        this.raft = raft;
         this.restoredIndex = index;
         this.commitIndex = index;
         this.dispatchedIndex = index;
@@ -209,7 +209,7 @@ public final class CommitDispatcher<R> {
                 "the write-ahead log lacks the committed entry at index " + event.first());
         for (long index = read.first(); index <= read.last(); index++) {
             Check.that(
-                    read.term(index) == termAt.applyAsLong(index),
+                    read.term(index) == raft.term(index),
                     "an entry read from disk has a different term than the committed entry");
         }
         fetching = false;
@@ -230,7 +230,22 @@ public final class CommitDispatcher<R> {
                 count == found.size() ? found : List.copyOf(found.subList(0, count));
         dispatchedIndex += payloads.size();
         addUnapplied(bytes);
-        applier.apply(first, payloads, termAt);
+        long term = raft.term(first);
+        if (term == raft.term(dispatchedIndex)) {
+            applier.apply(first, payloads, term);
+        } else {
+            passByTerm(first, payloads);
+        }
+    }
+
+    private void passByTerm(long first, List<Payload> payloads) {
+        for (int start = 0, end = 1; start < payloads.size(); end++) {
+            long term = raft.term(first + start);
+            if (end == payloads.size() || raft.term(first + end) != term) {
+                applier.apply(first + start, payloads.subList(start, end), term);
+                start = end;
+            }
+        }
     }
 
     /** The payload bytes that were passed to the applier and are not applied yet. */

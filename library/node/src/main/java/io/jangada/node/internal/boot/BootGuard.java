@@ -550,14 +550,14 @@ public final class BootGuard {
          * then calls {@link #recordPartner} before it delivers the message.
          */
         public boolean isFirstSharedEntry(Message message) {
-            return !standing().partner() && sharesEntry(message);
-        }
-
-        private boolean sharesEntry(Message message) {
             return (message instanceof Message.AppendEntries
                             || message instanceof Message.AppendAccepted)
                     && isNewPartner(peer)
                     && founding.allows(message);
+        }
+
+        public boolean isPartner() {
+            return standing().partner();
         }
 
         /** Adds the peer to the {@link #partners}, and waits for the disk. */

@@ -280,11 +280,16 @@ public class DirectoryDisk implements Disk {
     }
 
     protected void writeDurably(String file, List<Piece> pieces) throws IOException {
-        for (int i = 0; i < pieces.size(); i++) {
-            write(file, pieces.get(i).position(), pieces.get(i).bytes());
+        requireWritable();
+        try (Handle handle = acquire(file)) {
+            for (int i = 0; i < pieces.size(); i++) {
+                handle.file.writeFully(pieces.get(i).position(), pieces.get(i).bytes());
+            }
+            // The file was preallocated and its size fsynced, so fdatasync is enough.
+            handle.file.force(/* metadata= */ false);
+        } catch (IOException failure) {
+            throw DiskErrors.classify(failure);
         }
-        // The file was preallocated and its size fsynced, so fdatasync is enough.
-        force(file, /* metadata= */ false);
     }
 
     @Override

@@ -188,7 +188,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         long now = member.clock().now();
         long next =
                 steady && parts.pacer.isActive(now)
-                        ? member.config().tick()
+                        ? parts.pacer.tickNanos
                         : reviewer.nanosUntilDue(now);
         next = Math.max(0, Math.min(next, parts.proposals.nanosUntilDue(now)));
         parts.monitor.raftThread().expectTurn(now, stopped ? Long.MAX_VALUE : next);
@@ -262,7 +262,7 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         parts.monitor.raftThread().expectTurn(now, 0);
         facts = null;
         watchGuard();
-        if (!steady || now - parts.pacer.lastTickNanos() >= member.config().tick()) {
+        if (!steady || now - parts.pacer.lastTickNanos() >= parts.pacer.tickNanos) {
             return reviewer.begin(now, hasEvents);
         }
         if (hasEvents) {
@@ -377,7 +377,9 @@ public final class Driver<R> implements Agent, ProtocolRunner {
     private boolean admitPayloads(PeerMessage.Core core) {
         if (core.message() instanceof Message.AppendEntries append) {
             parts.monitor.lag().observeLeaderCommit(append.leaderCommit());
-            parts.monitor.lag().observeTraffic(protocol.coreTime(turnNanos), core.payloads());
+            parts.monitor
+                    .lag()
+                    .observeTraffic(protocol.coreTime(turnNanos), append.sizes().total());
             return MembershipChanges.configurationsMatch(append, core.payloads());
         }
         return !(core.message() instanceof Message.Forward)
@@ -458,8 +460,10 @@ public final class Driver<R> implements Agent, ProtocolRunner {
             }
         } else if (core instanceof Message.InstallSnapshot offer) {
             router.offerSnapshot(to, offer);
-        } else if (message instanceof PeerMessage.Core(Message.Forward _, var payloads)) {
-            parts.monitor.lag().observeTraffic(protocol.coreTime(turnNanos), payloads);
+        } else if (message instanceof PeerMessage.Core(Message.Forward forward, _)) {
+            parts.monitor
+                    .lag()
+                    .observeTraffic(protocol.coreTime(turnNanos), forward.sizes().total());
             parts.proposals.forwarder().onSent(sender.send(to, message));
         } else {
             parts.membership.versionRaiser().onSent(core);

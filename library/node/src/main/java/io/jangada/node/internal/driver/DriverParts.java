@@ -83,7 +83,7 @@ public final class DriverParts<R> {
                         member.inbox(),
                         config,
                         member.budget().unapplied,
-                        raft::term,
+                        raft,
                         protocol.damaged(),
                         recovered.snapshot().lastIncludedIndex());
         this.monitor = new ProgressMonitor(member, runner, slowDisk, lastTickNanos);

@@ -17,7 +17,7 @@ final class TickPacer {
     /** Ticks also retry what a queue has refused, and that should not take seconds. */
     private static final int TICK_SLOWDOWN_MAX = 8;
 
-    private final long tickNanos;
+    final long tickNanos;
     private final long heartbeatNanos;
     private final long idleAfterNanos;
 

@@ -45,7 +45,10 @@ public final class InboundConnection {
         if (guard != null && !guard.isAcceptedBy(peer)) {
             return Step.DROP;
         }
-        for (int i = 0; guarded != null && i < frames.size(); i++) {
+        if (guarded == null || guarded.isPartner()) {
+            return Step.DELIVER;
+        }
+        for (int i = 0; i < frames.size(); i++) {
             if (guarded.isFirstSharedEntry(frames.get(i).message())) {
                 return Step.RECORD_PARTNER;
             }

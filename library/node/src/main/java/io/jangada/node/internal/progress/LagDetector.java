@@ -1,11 +1,7 @@
 package io.jangada.node.internal.progress;
 
-import io.jangada.node.internal.wire.Payloads;
-import io.jangada.node.storage.Payload;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
-
-import java.util.List;
 
 /**
  * Detects that this follower lags too far to serve clients, so that it can reject requests that
@@ -69,12 +65,12 @@ public final class LagDetector {
     }
 
     /** Records commands that this member forwards to the leader or receives from it. */
-    public void observeTraffic(long now, List<Payload> payloads) {
+    public void observeTraffic(long now, long commandBytes) {
         if (trafficBytes == 0 || now - trafficSinceNanos >= timeoutNanos) {
             trafficSinceNanos = now;
             trafficBytes = 0;
         }
-        trafficBytes += Payloads.totalBytes(payloads);
+        trafficBytes += commandBytes;
         if (trafficBytes >= BURST_BYTES) {
             trafficBytes = 0;
             burstEndsAtNanos = now + BURST_TIMEOUTS * timeoutNanos;

@@ -49,6 +49,7 @@ public final class ProposalCoordinator<R> {
     private final VersionTracker versions;
     private final KnownLeader leader;
     private final long ownBytesMax;
+    private final long lingerNanosMax;
     private final WriteAheadLog wal;
     private final Applier<R> applier;
     private final PendingProposals<R> proposals;
@@ -83,6 +84,7 @@ public final class ProposalCoordinator<R> {
         this.wal = member.wal();
         this.ownBytesMax =
                 Math.max(ProposalForwarder.WINDOW_BYTES_MIN, wal.limits().queueBytesMax() / 2);
+        this.lingerNanosMax = config.tick();
         this.applier = member.applier();
         this.proposals = member.proposals();
         this.forwarder = new ProposalForwarder<>(member, leader, this);
@@ -197,7 +199,7 @@ public final class ProposalCoordinator<R> {
         }
         Status status = runner.protocol().core().status();
         boolean inFlight = status.commitIndex() < status.lastLogIndex();
-        long nanos = Math.clamp(applier.lingerNanos(), 0, member.config().tick());
+        long nanos = Math.clamp(applier.lingerNanos(), 0, lingerNanosMax);
         if (inFlight && member.budget().isShared()) {
             nanos = Math.max(nanos, hostWaitNanos());
         }

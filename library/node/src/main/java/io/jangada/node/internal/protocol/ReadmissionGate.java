@@ -49,7 +49,7 @@ final class ReadmissionGate {
 
     /** Whether this member may vote, campaign and lead. */
     boolean mayVote(Admission admission) {
-        return !admission.refused() && hasReached(admission.catchUp());
+        return isOpenFor(admission) || (!admission.refused() && hasReached(admission.catchUp()));
     }
 
     private boolean hasReached(LogPosition position) {

@@ -2,31 +2,25 @@ package io.jangada.node.internal.protocol;
 
 import java.util.Arrays;
 
-/** Counts each {@link RuleTimer} down, so that the rules' state holds no reading of a clock. */
+/** Times each {@link RuleTimer} by uptime, so that the rules' state holds no reading of a clock. */
 @SuppressWarnings("EnumOrdinal") // An EnumMap would box each value.
 final class RuleTimers {
     private static final long STOPPED = -1;
 
-    private final long[] remainingNanos = new long[RuleTimer.values().length];
+    private final long[] dueNanos = new long[RuleTimer.values().length];
     private transient boolean clockKnown;
     private transient long now;
     private long uptimeNanos;
 
     RuleTimers() {
-        Arrays.fill(remainingNanos, STOPPED);
+        Arrays.fill(dueNanos, STOPPED);
     }
 
     /** The first call only sets the clock's origin. */
     void advance(long time) {
-        long elapsed = nanosUntil(time);
-        for (int i = 0; elapsed > 0 && i < remainingNanos.length; i++) {
-            if (remainingNanos[i] > 0) {
-                remainingNanos[i] = Math.max(0, remainingNanos[i] - elapsed);
-            }
-        }
+        uptimeNanos += nanosUntil(time);
         clockKnown = true;
         now = time;
-        uptimeNanos += elapsed;
     }
 
     long nanosUntil(long time) {
@@ -39,7 +33,7 @@ final class RuleTimers {
     }
 
     void start(RuleTimer timer, long nanos) {
-        remainingNanos[timer.ordinal()] = nanos;
+        dueNanos[timer.ordinal()] = nanos == STOPPED ? STOPPED : uptimeNanos + nanos;
     }
 
     void stop(RuleTimer... timers) {
@@ -55,7 +49,7 @@ final class RuleTimers {
     }
 
     long remainingNanos(RuleTimer timer) {
-        return Math.max(0, remainingNanos[timer.ordinal()]);
+        return Math.max(0, dueNanos[timer.ordinal()] - uptimeNanos);
     }
 
     boolean isRunning(RuleTimer timer) {
@@ -64,7 +58,7 @@ final class RuleTimers {
 
     /** Returns whether {@code condition} has held at every call for {@code nanos}. */
     boolean checkLasted(RuleTimer timer, boolean condition, long nanos) {
-        if (!condition || remainingNanos[timer.ordinal()] == STOPPED) {
+        if (!condition || dueNanos[timer.ordinal()] == STOPPED) {
             start(timer, condition ? nanos : STOPPED);
         }
         return condition && !isRunning(timer);

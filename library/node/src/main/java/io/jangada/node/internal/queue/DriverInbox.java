@@ -12,7 +12,6 @@ import io.jangada.node.internal.boot.BootGuard;
 import io.jangada.node.internal.budget.MemoryShare;
 import io.jangada.node.internal.codec.PeerCodecs;
 import io.jangada.node.internal.handshake.Handshake;
-import io.jangada.node.internal.wire.Payloads;
 import io.jangada.node.storage.Payload;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Entries;
@@ -260,7 +259,7 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
         long bytes;
 
         boolean offer(FrameReceived received) {
-            long more = Payloads.totalBytes(received.frame().payloads());
+            long more = received.frame().message().sizes().total();
             if (waiting.size() >= framesMax
                     || (more > 0 && !account.hasRoomFor(more))
                     || (!waiting.isEmpty() && bytes + more > frameBytesMax)) {

@@ -55,7 +55,14 @@ public final class FlightRecorder implements Agent {
     /** A smaller half might not take the steps of a window, so such a file gets every step. */
     private static final int HOLDING_HALF_BYTES_MIN = 1 << 20;
 
-    /** The number of entries whose sizes a held state has. A busy member copies it often. */
+    /**
+     * A held state is renewed after so many steps, or fewer if a half lacks these bytes for each.
+     */
+    private static final int HELD_STEPS_MAX = 4 * WINDOW_STEPS;
+
+    private static final int HELD_STEP_BYTES = 512;
+
+    /** The most entries whose sizes a held state has. */
     private static final int HELD_SIZES_MAX = 2048;
 
     /** A half ends when less than this part of it is left, so that nearly any step fits. */
@@ -64,7 +71,7 @@ public final class FlightRecorder implements Agent {
     @SuppressWarnings("ArrayRecordComponent") // It is never compared.
     private record Step(Input input, long[] draws, List<Output> outputs) {}
 
-    /** The steps of the current window, and the state before them. */
+    /** The latest steps, and the state before them. */
     private record Held(Bytes state, long lastIndex, List<Step> steps) {}
 
     private final ServerId self;
@@ -100,7 +107,7 @@ public final class FlightRecorder implements Agent {
 
     // On the core's clock.
     private long nowNanos;
-    private long windowStartNanos;
+    private long windowEndNanos;
 
     /**
      * Creates a recorder whose file on {@code disk} has the given size: at least 8192 bytes, or 0
@@ -114,6 +121,7 @@ public final class FlightRecorder implements Agent {
         this.halfBytes = bytes / 2;
         this.file = new FlightRecorderWriter(disk, halfBytes);
         this.disabled = bytes == 0;
+        this.windowEndNanos = WINDOW_HEARTBEATS * settings.heartbeat();
         Check.that(
                 disabled || halfBytes >= FlightRecorderFormat.HALF_BYTES_MIN,
                 "the flight recorder size must be 0 or at least 8192 bytes, was " + bytes);
@@ -124,10 +132,13 @@ public final class FlightRecorder implements Agent {
         if (disabled) {
             return random;
         }
-        return (min, max) -> {
-            draws = Arrays.copyOf(draws, draws.length + 1);
-            draws[draws.length - 1] = random.draw(min, max);
-            return draws[draws.length - 1];
+        return new Timeouts() {
+            @Override
+            public long draw(long min, long max) {
+                draws = Arrays.copyOf(draws, draws.length + 1);
+                draws[draws.length - 1] = random.draw(min, max);
+                return draws[draws.length - 1];
+            }
         };
     }
 
@@ -143,7 +154,7 @@ public final class FlightRecorder implements Agent {
                 if (input instanceof Input.Tick tick) {
                     nowNanos = tick.now();
                 }
-                if (++windowSteps > WINDOW_STEPS || held == null || isWindowOver()) {
+                if (++windowSteps > WINDOW_STEPS || held == null || nowNanos - windowEndNanos > 0) {
                     prepare(raft);
                 }
                 stepInput = input;
@@ -176,14 +187,10 @@ public final class FlightRecorder implements Agent {
         };
     }
 
-    private boolean isWindowOver() {
-        return nowNanos - windowStartNanos > WINDOW_HEARTBEATS * settings.heartbeat();
-    }
-
     /** Copies the core's state if the next step begins a window of a busy member, or a half. */
     private void prepare(Raft raft) {
         try {
-            if (windowSteps > WINDOW_STEPS || isWindowOver()) {
+            if (windowSteps > WINDOW_STEPS || nowNanos - windowEndNanos > 0) {
                 startWindow(raft);
             }
             // After a gap, the backlog must shrink first, so that there are not many gaps.
@@ -202,15 +209,16 @@ public final class FlightRecorder implements Agent {
     }
 
     private void startWindow(Raft raft) {
-        if (windowSteps > WINDOW_STEPS && halfBytes >= HOLDING_HALF_BYTES_MIN && !disabled) {
-            Bytes state = raft.encode(HELD_SIZES_MAX);
-            held = new Held(state, raft.status().lastLogIndex(), new ArrayList<>(WINDOW_STEPS));
-            steps = -1;
-        } else {
+        if (windowSteps <= WINDOW_STEPS || halfBytes < HOLDING_HALF_BYTES_MIN || disabled) {
             recordHeldSteps();
+        } else if (held == null
+                || held.steps().size() >= Math.min(HELD_STEPS_MAX, halfBytes / HELD_STEP_BYTES)) {
+            Bytes state = raft.encode(HELD_SIZES_MAX);
+            held = new Held(state, raft.status().lastLogIndex(), new ArrayList<>(HELD_STEPS_MAX));
+            steps = -1;
         }
         windowSteps = 1;
-        windowStartNanos = nowNanos;
+        windowEndNanos = nowNanos + WINDOW_HEARTBEATS * settings.heartbeat();
     }
 
     /** The core has changed in a way that no step shows. */

@@ -3,7 +3,8 @@ package io.jangada.node.internal.snapshot;
 import io.jangada.node.SnapshotPolicy;
 import io.jangada.node.internal.apply.SnapshotTrigger;
 
-import java.util.ArrayDeque;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Tracks the bytes of applied log entries, to decide how far the log may be compacted after a
@@ -19,7 +20,11 @@ final class LogRetention {
     private record Sample(long index, long bytes) {}
 
     private final SnapshotPolicy policy;
-    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
+
+    /** The total bytes applied, by index. */
+    private final TreeMap<Long, Long> samples = new TreeMap<>();
+
+    private long sampledBytes;
     private Sample latest;
 
     /** Whether older samples have been discarded. */
@@ -33,7 +38,7 @@ final class LogRetention {
         this.policy = policy;
         this.latest = new Sample(index, 0);
         this.snapshotIndex = index;
-        samples.add(latest);
+        addSample();
     }
 
     /**
@@ -52,12 +57,19 @@ final class LogRetention {
                                 + payloadBytes
                                 + entries * SnapshotTrigger.ENTRY_OVERHEAD_BYTES);
         long spacingBytes = Math.max(policy.keepBytes(), policy.bytes() / 8) / SAMPLES;
-        if (latest.bytes() - samples.getLast().bytes() > spacingBytes) {
-            samples.addLast(latest);
-            while (samples.size() > 1 && latest.bytes() - second().bytes() >= trackedBytesMax()) {
-                samples.removeFirst();
-                samplesDropped = true;
-            }
+        if (latest.bytes() - sampledBytes > spacingBytes) {
+            addSample();
+        }
+    }
+
+    private void addSample() {
+        sampledBytes = latest.bytes();
+        samples.put(latest.index(), sampledBytes);
+        while (samples.size() > 1
+                && sampledBytes - samples.higherEntry(samples.firstKey()).getValue()
+                        >= trackedBytesMax()) {
+            samples.pollFirstEntry();
+            samplesDropped = true;
         }
     }
 
@@ -66,12 +78,6 @@ final class LogRetention {
      */
     private long trackedBytesMax() {
         return 2 * policy.bytes() + policy.keepBytes();
-    }
-
-    private Sample second() {
-        var each = samples.iterator();
-        each.next();
-        return each.next();
     }
 
     /** Returns whether a snapshot is due by elapsed time. The first call starts the timer. */
@@ -103,7 +109,7 @@ final class LogRetention {
         snapshotIndex = index;
         samples.clear();
         samplesDropped = false;
-        samples.add(latest);
+        addSample();
     }
 
     /**
@@ -111,11 +117,7 @@ final class LogRetention {
      * counts them.
      */
     long bytesAfter(long index) {
-        long before = samples.getFirst().bytes();
-        for (Sample sample : samples) {
-            before = sample.index() <= index ? sample.bytes() : before;
-        }
-        return latest.bytes() - before;
+        return latest.bytes() - samples.floorEntry(Math.max(index, samples.firstKey())).getValue();
     }
 
     int sampleCount() {
@@ -126,19 +128,16 @@ final class LogRetention {
      * Returns the index up to which the log may be compacted, given a snapshot at {@code index}.
      */
     long compactionIndex(long index) {
-        long end = 0;
-        for (Sample sample : samples) {
-            end = sample.index() <= index ? sample.bytes() : end;
-        }
+        SortedMap<Long, Long> covered = samples.headMap(index, true);
         long compactTo = policy.keepBytes() == 0 ? index : 0;
         if (samplesDropped) { // The snapshot took so long that entries before the samples are old
             // enough.
-            compactTo = Math.max(compactTo, Math.min(index, samples.getFirst().index()));
+            compactTo = Math.max(compactTo, Math.min(index, samples.firstKey()));
         }
-        for (Sample sample : samples) {
-            boolean retainsEnough =
-                    sample.index() <= index && end - sample.bytes() >= policy.keepBytes();
-            compactTo = retainsEnough ? sample.index() : compactTo;
+        for (var sample : covered.entrySet()) {
+            if (covered.lastEntry().getValue() - sample.getValue() >= policy.keepBytes()) {
+                compactTo = sample.getKey();
+            }
         }
         return Math.max(compactTo, index - policy.keepEntries());
     }

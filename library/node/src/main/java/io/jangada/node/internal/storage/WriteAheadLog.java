@@ -182,27 +182,31 @@ public final class WriteAheadLog implements AutoCloseable {
                     "truncates must be %b for an append at index %d to a log that ends at %d"
                             .formatted(!truncates, entries.first(), last));
         }
-        for (int i = 0; i < payloads.size(); i++) {
-            Payload payload = payloads.get(i);
-            if (payload.size() > limits.payloadBytesMax()) {
-                throw new IllegalStateException(
-                        "a payload of %d bytes is too large; payloadBytesMax is %d"
-                                .formatted(payload.size(), limits.payloadBytesMax()));
-            }
+        if (entries.sizes().total() > limits.payloadBytesMax()) {
+            payloads.forEach(this::requireFits);
         }
+        Payload[] batch = payloads.toArray(new Payload[payloads.size()]);
         WalAppender appender = lanes().appender;
 
-        entryCache.append(write, entries, payloads, appender.persistedWrite());
+        entryCache.append(write, entries, batch, appender.persistedWrite());
         if (truncates) {
-            overwrite(write, entries, payloads);
+            overwrite(write, entries, batch);
         } else {
-            appender.append(write, entries, payloads, -1);
+            appender.append(write, entries, batch, -1);
             last = entries.last();
         }
     }
 
+    private void requireFits(Payload payload) {
+        if (payload.size() > limits.payloadBytesMax()) {
+            throw new IllegalStateException(
+                    "a payload of %d bytes is too large; payloadBytesMax is %d"
+                            .formatted(payload.size(), limits.payloadBytesMax()));
+        }
+    }
+
     /** Appends at an index that the log holds already, perhaps with a suspect entry. */
-    private void overwrite(long write, Entries entries, List<Payload> payloads) {
+    private void overwrite(long write, Entries entries, Payload[] payloads) {
         int repaired = suspects.countReplaced(entries);
         boolean needsTruncation =
                 entries.first() + repaired <= last

@@ -35,7 +35,7 @@ public final class EventLoopAgent extends PlacedAgent implements Runnable {
 
     /** On the loop itself this takes no system call. */
     @Override
-    void wake() {
+    public void wake() {
         try {
             loop.execute(this);
         } catch (RejectedExecutionException ignored) {
@@ -58,7 +58,7 @@ public final class EventLoopAgent extends PlacedAgent implements Runnable {
 
     @Override
     boolean afterTurn(boolean busy) {
-        if (!busy && wakesSincePoll++ < WAKES_PER_POLL_MAX && spec.signal().arm(wake)) {
+        if (!busy && wakesSincePoll++ < WAKES_PER_POLL_MAX && spec.signal().arm(this)) {
             setTimer(loop, onPolled);
         } else if (!awaitsPoll) {
             // The agent's own timer stays, because moving it there and back costs more than a turn.

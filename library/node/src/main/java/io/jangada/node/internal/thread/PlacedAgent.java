@@ -14,7 +14,8 @@ import java.util.function.Consumer;
  * Runs the turns of an agent, reports its failure, and stops it. A subclass decides on which thread
  * a turn runs, and how the agent waits for the next.
  */
-abstract sealed class PlacedAgent permits ThreadAgent, EventLoopAgent, QueuedAgent {
+abstract sealed class PlacedAgent implements WakeSignal.Waiter
+        permits ThreadAgent, EventLoopAgent, QueuedAgent {
     /** The timer is not moved for less than this, which is also the slack of Linux's timers. */
     private static final long TIMER_SLACK_NANOS = 50_000;
 
@@ -40,7 +41,6 @@ abstract sealed class PlacedAgent permits ThreadAgent, EventLoopAgent, QueuedAge
             Consumer<Throwable> onFailure) {}
 
     final Spec spec;
-    final Runnable wake = this::wake;
     volatile boolean stopped;
 
     /** The thread that is in a turn. It holds this object's monitor meanwhile. */
@@ -53,9 +53,6 @@ abstract sealed class PlacedAgent permits ThreadAgent, EventLoopAgent, QueuedAge
     PlacedAgent(Spec spec) {
         this.spec = spec;
     }
-
-    /** Asks for a turn. Any thread; never blocks. */
-    abstract void wake();
 
     /** Arranges the next turn, and returns true if the caller must run it without a wake-up. */
     abstract boolean afterTurn(boolean busy);

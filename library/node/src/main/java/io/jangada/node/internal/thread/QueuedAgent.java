@@ -11,6 +11,7 @@ final class QueuedAgent extends PlacedAgent {
     private final RunQueue queue;
     private final ScheduledExecutorService timers;
     private final RunQueue.Job job = new RunQueue.Job(this::runTurn);
+    private final Runnable wake = this::wake;
     private final AtomicBoolean idle = new AtomicBoolean(true);
 
     QueuedAgent(Spec spec, RunQueue queue, ScheduledExecutorService timers) {
@@ -20,7 +21,7 @@ final class QueuedAgent extends PlacedAgent {
     }
 
     @Override
-    void wake() {
+    public void wake() {
         if (idle.compareAndSet(true, false)) {
             queue.submit(job);
         }
@@ -33,7 +34,7 @@ final class QueuedAgent extends PlacedAgent {
         }
         idle.set(true); // First, so that a timer which fires from here on queues the agent.
         setTimer(timers, wake);
-        return !spec.signal().arm(wake) && idle.compareAndSet(true, false);
+        return !spec.signal().arm(this) && idle.compareAndSet(true, false);
     }
 
     @Override

@@ -20,7 +20,7 @@ final class ThreadAgent extends PlacedAgent {
     }
 
     @Override
-    void wake() {
+    public void wake() {
         LockSupport.unpark(thread);
     }
 
@@ -37,7 +37,7 @@ final class ThreadAgent extends PlacedAgent {
                 Thread.yield();
             }
             worked = false;
-            if (spec.signal().arm(wake) && !stopped) {
+            if (spec.signal().arm(this) && !stopped) {
                 LockSupport.parkNanos(this, idleNanos);
                 Thread.interrupted(); // The application may have kept this thread.
             }

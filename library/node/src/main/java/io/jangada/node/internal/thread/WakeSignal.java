@@ -10,9 +10,15 @@ import org.jspecify.annotations.Nullable;
  * more than the handoff itself.
  */
 public final class WakeSignal implements Runnable {
+    /** An idle agent. */
+    public interface Waiter {
+        /** Asks for a turn. Any thread; never blocks. */
+        void wake();
+    }
+
     private volatile boolean raised;
     private volatile boolean deferred;
-    private volatile @Nullable Runnable waiter;
+    private volatile @Nullable Waiter waiter;
 
     /**
      * Raises the signal. The agent's next turn sees everything that was queued before this call.
@@ -26,9 +32,9 @@ public final class WakeSignal implements Runnable {
     }
 
     private void wake() {
-        Runnable idle = waiter;
+        Waiter idle = waiter;
         if (raised && !deferred && idle != null) {
-            idle.run();
+            idle.wake();
         }
     }
 
@@ -47,12 +53,12 @@ public final class WakeSignal implements Runnable {
     }
 
     /**
-     * Makes the signal call {@code onRaised}, which must not block, until {@link #clear}.
+     * Makes the signal wake {@code idle}, until {@link #clear}.
      *
      * @return false if the signal is already raised, so that the agent must not wait
      */
-    public boolean arm(Runnable onRaised) {
-        waiter = onRaised;
+    public boolean arm(Waiter idle) {
+        waiter = idle;
         return !raised;
     }
 

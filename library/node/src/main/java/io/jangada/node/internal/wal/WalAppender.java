@@ -11,7 +11,6 @@ import io.jangada.raft.Entries;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
@@ -126,12 +125,12 @@ public final class WalAppender implements Agent, Disk.Completion {
                 long write,
                 long resetTerm,
                 Entries entries,
-                List<Payload> payloads,
+                Payload[] payloads,
                 int truncateBefore) {
             this.write = write;
             this.resetTerm = resetTerm;
             this.entries = entries;
-            this.payloads = payloads.toArray(new Payload[payloads.size()]);
+            this.payloads = payloads;
             this.truncateBefore = truncateBefore;
             this.bytes = entries.sizes().total() + (long) entries.count() * WalRecordHeader.BYTES;
         }
@@ -143,13 +142,13 @@ public final class WalAppender implements Agent, Disk.Completion {
      * @param truncateBefore position of the payload before which the log is truncated; negative for
      *     no truncation
      */
-    public void append(long write, Entries entries, List<Payload> payloads, int truncateBefore) {
+    public void append(long write, Entries entries, Payload[] payloads, int truncateBefore) {
         enqueue(new WriteRequest(write, WriteRequest.APPEND, entries, payloads, truncateBefore));
     }
 
     /** Queues a reset: the log becomes empty and continues after {@code index} and {@code term}. */
     public void reset(long write, long index, long term) {
-        enqueue(new WriteRequest(write, term, Entries.none(index + 1), List.of(), -1));
+        enqueue(new WriteRequest(write, term, Entries.none(index + 1), new Payload[0], -1));
     }
 
     private void enqueue(WriteRequest request) {

@@ -7,7 +7,7 @@ import io.jangada.raft.Entries;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -30,10 +30,11 @@ public final class WalEntryCache {
     /** Keeps the overhead within {@link #bytesMax} too. */
     private final long entriesMax;
 
-    /** A ring buffer whose length is a power of two; entry i is in slot i modulo the length. */
+    /** Entry i is in slot {@code i - base}, so that a batch comes and goes in one array copy. */
     private Payload[] payloads = new Payload[SLOTS_MIN];
 
     private long[] writes = new long[SLOTS_MIN];
+    private long base;
     private long first;
     private long last;
 
@@ -43,7 +44,8 @@ public final class WalEntryCache {
     public WalEntryCache(long bytesMax, long last) {
         this.bytesMax = bytesMax;
         this.entriesMax = Math.max(ENTRIES_MIN, bytesMax / ENTRY_OVERHEAD_BYTES);
-        this.first = last + 1;
+        this.base = last + 1;
+        this.first = base;
         this.last = last;
     }
 
@@ -58,29 +60,27 @@ public final class WalEntryCache {
     }
 
     /** Adds entries, replacing any cached ones from their first index on. */
-    public void append(long write, Entries entries, List<Payload> added, long persistedWrite) {
+    public void append(long write, Entries entries, Payload[] added, long persistedWrite) {
         if (entries.first() <= last) {
             truncateFrom(entries.first());
         }
-        while (last + added.size() - first >= payloads.length) {
-            grow();
+        if (slot(last) + added.length >= payloads.length) {
+            makeRoom(added.length);
         }
-        long addedBytes = 0;
-        for (int i = 0; i < added.size(); i++) {
-            int slot = slot(++last);
-            payloads[slot] = added.get(i);
-            writes[slot] = write;
-            addedBytes += payloads[slot].size();
-        }
+        int slot = slot(last + 1);
+        System.arraycopy(added, 0, payloads, slot, added.length);
+        Arrays.fill(writes, slot, slot + added.length, write);
+        last += added.length;
         releasesSinceAppend = 0;
-        evict(bytes + addedBytes, bytesMax, last, persistedWrite);
+        evict(bytes + entries.sizes().total(), bytesMax, last, persistedWrite);
     }
 
     /** Empties the cache; the log continues after {@code index}. */
     public void reset(long index) {
         payloads = new Payload[SLOTS_MIN];
         writes = new long[SLOTS_MIN];
-        first = index + 1;
+        base = index + 1;
+        first = base;
         last = index;
         bytes = 0;
         budget.cached.release(chargedBytes);
@@ -95,6 +95,7 @@ public final class WalEntryCache {
         }
         bytes = heldBytes;
         first = Math.min(first, index);
+        base = Math.min(base, first);
         last = index - 1;
     }
 
@@ -106,12 +107,13 @@ public final class WalEntryCache {
         long roomBytes = budget.cached.roomBytes();
         long left = heldBytes;
         long heapBytes = left + (last - first + 1) * ENTRY_OVERHEAD_BYTES;
-        while (first <= upTo
-                && writes[slot(first)] <= persistedWrite
-                && (left > keptBytes
-                        || heapBytes - chargedBytes > roomBytes
-                        || last - first >= entriesMax)) {
-            int slot = slot(first++);
+        for (int slot = slot(first);
+                first <= upTo
+                        && writes[slot] <= persistedWrite
+                        && (left > keptBytes
+                                || heapBytes - chargedBytes > roomBytes
+                                || last - first >= entriesMax);
+                slot++, first++) {
             left -= payloads[slot].size();
             heapBytes -= payloads[slot].size() + ENTRY_OVERHEAD_BYTES;
             payloads[slot] = Payload.NO_OP;
@@ -138,26 +140,26 @@ public final class WalEntryCache {
         if (from < first || to > last || from > to) {
             return null;
         }
-        List<Payload> range = new ArrayList<>((int) (to - from + 1));
-        for (long index = from; index <= to; index++) {
-            range.add(payloads[slot(index)]);
-        }
-        return range;
+        return Arrays.asList(Arrays.copyOfRange(payloads, slot(from), slot(to + 1)));
     }
 
     private int slot(long index) {
-        return (int) index & (payloads.length - 1);
+        return (int) (index - base);
     }
 
-    private void grow() {
-        Payload[] oldPayloads = payloads;
-        long[] oldWrites = writes;
-        payloads = new Payload[2 * oldPayloads.length];
-        writes = new long[payloads.length];
-        for (long index = first; index <= last; index++) {
-            int old = (int) index & (oldPayloads.length - 1);
-            payloads[slot(index)] = oldPayloads[old];
-            writes[slot(index)] = oldWrites[old];
+    /** Moves the entries to the first slots, of larger arrays if few would be left free. */
+    private void makeRoom(int count) {
+        int from = slot(first);
+        int held = (int) (last - first + 1);
+        int needed = held + count;
+        if (needed + needed / 2 > payloads.length) {
+            payloads = Arrays.copyOfRange(payloads, from, from + 2 * needed);
+            writes = Arrays.copyOfRange(writes, from, from + 2 * needed);
+        } else {
+            System.arraycopy(payloads, from, payloads, 0, held);
+            System.arraycopy(writes, from, writes, 0, held);
+            Arrays.fill(payloads, held, payloads.length, Payload.NO_OP);
         }
+        base = first;
     }
 }

@@ -93,7 +93,7 @@ class ApplierTest {
                         EntryCodec.encode(new NodeCommand.RaiseVersion(2, Members.of(SELF).all())),
                         EntryCodec.encode(new ProposalId(SELF, BOOT, 2, true), Bytes.utf8("7")),
                         EntryCodec.encode(new ProposalId(SELF, BOOT, 3, true), open)),
-                _ -> 1);
+                1);
         applier.doWork();
 
         assertThat(applier.lastApplied()).isEqualTo(4);
@@ -109,11 +109,11 @@ class ApplierTest {
         CompletableFuture<ReadOutcome> read =
                 reads.offer(ReadMode.READ_INDEX, PendingReads.Kind.APPLIED, null);
         applier.read(2, reads.take(0).getFirst());
-        applier.apply(1, List.of(Payload.NO_OP), _ -> 1);
+        applier.apply(1, List.of(Payload.NO_OP), 1);
         applier.doWork();
         assertThat(read).isNotDone();
 
-        applier.apply(2, List.of(command(7, 1)), _ -> 1);
+        applier.apply(2, List.of(command(7, 1)), 1);
         applier.doWork();
         assertThat(read.join()).isEqualTo(new ReadOutcome.Ready(2));
         assertThat(counter.sum).isEqualTo(7);
@@ -129,7 +129,7 @@ class ApplierTest {
         applier.apply(
                 1,
                 List.of(command(1, first.sequence), command(1, 7), command(1, 8), command(1, 9)),
-                _ -> 1);
+                1);
 
         assertThat(applier.doWork()).isTrue();
         assertThat(counter.sum).isEqualTo(2);
@@ -145,11 +145,11 @@ class ApplierTest {
     void maintainsOnceAfterEachBacklogWhileWorkKeepsArriving() {
         nanosPerUnit = TURN_NANOS_MAX;
         counter.backgroundSteps = 10;
-        applier.apply(1, List.of(command(1, 1), command(1, 2)), _ -> 1);
+        applier.apply(1, List.of(command(1, 1), command(1, 2)), 1);
         applier.doWork();
         assertThat(counter.backgroundSteps).isEqualTo(10);
 
-        applier.apply(3, List.of(command(1, 3), command(1, 4)), _ -> 1);
+        applier.apply(3, List.of(command(1, 3), command(1, 4)), 1);
         assertThat(applier.doWork()).isTrue();
 
         assertThat(counter.sum).isEqualTo(2);
@@ -158,7 +158,7 @@ class ApplierTest {
 
     @Test
     void directReadIsLeftToTheApplyThreadDuringARestore() {
-        applier.apply(1, List.of(command(1, 1), command(2, 2), command(3, 3)), _ -> 1);
+        applier.apply(1, List.of(command(1, 1), command(2, 2), command(3, 3)), 1);
         applier.doWork();
         List<Bytes> snapshot = chunksOf(capturedSnapshots().getFirst().image());
         SnapshotChunkQueue chunks = chunkQueue(9);
@@ -191,11 +191,11 @@ class ApplierTest {
         Payload other =
                 EntryCodec.encode(
                         new ProposalId(SELF, BOOT + 1, pending.sequence), Bytes.utf8("3"));
-        applier.apply(1, List.of(other), _ -> 1);
+        applier.apply(1, List.of(other), 1);
         applier.doWork();
         assertThat(outcomes).isEmpty();
 
-        applier.apply(2, List.of(command(5, pending.sequence)), _ -> 1);
+        applier.apply(2, List.of(command(5, pending.sequence)), 1);
         applier.doWork();
         assertThat(outcomes).containsExactly(new Outcome.Applied<>(2, 8L));
     }
@@ -204,7 +204,7 @@ class ApplierTest {
     void flushesOnlyWhenTheWholeBatchHasItsReplies() {
         PendingProposal<Long> first = offer("1");
         PendingProposal<Long> second = offer("2");
-        applier.apply(1, List.of(command(1, first.sequence), command(2, second.sequence)), _ -> 1);
+        applier.apply(1, List.of(command(1, first.sequence), command(2, second.sequence)), 1);
 
         applier.doWork();
 
@@ -235,9 +235,9 @@ class ApplierTest {
     @Test
     void reportsStateMachineExceptionAndStopsApplying() {
         Payload bad = EntryCodec.encode(new ProposalId(SELF, BOOT, 1), Bytes.utf8("not a number"));
-        applier.apply(1, List.of(bad, command(7, 2)), _ -> 1);
+        applier.apply(1, List.of(bad, command(7, 2)), 1);
         applier.doWork();
-        applier.apply(3, List.of(command(8, 3)), _ -> 1);
+        applier.apply(3, List.of(command(8, 3)), 1);
         applier.doWork();
 
         assertThat(inbox.drain())
@@ -252,7 +252,7 @@ class ApplierTest {
     @Test
     void failureNamesFailingEntryNotFirstOfBatch() {
         counter.poison = 13;
-        applier.apply(1, List.of(Payload.NO_OP, command(7, 1), command(13, 2)), _ -> 1);
+        applier.apply(1, List.of(Payload.NO_OP, command(7, 1), command(13, 2)), 1);
         applier.doWork();
 
         assertThat(inbox.drain())
@@ -267,7 +267,7 @@ class ApplierTest {
         Payload replayed = EntryCodec.encode(new ProposalId(SELF, BOOT - 1, 1), Bytes.utf8("1"));
         Payload foreign =
                 EntryCodec.encode(new ProposalId(new ServerId(2), BOOT, 1), Bytes.utf8("2"));
-        applier.apply(1, List.of(replayed, foreign, command(4, 1)), _ -> 1);
+        applier.apply(1, List.of(replayed, foreign, command(4, 1)), 1);
         applier.doWork();
 
         assertThat(counter.sum).isEqualTo(7);
@@ -315,9 +315,8 @@ class ApplierTest {
 
     @Test
     void takesSnapshotAtEachTriggerPointWithinBatch() {
-        applier.apply(
-                1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)), _ -> 1);
-        applier.apply(5, List.of(command(16, 5), command(32, 6)), _ -> 1);
+        applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)), 1);
+        applier.apply(5, List.of(command(16, 5), command(32, 6)), 1);
         applier.doWork();
 
         assertThat(counter.sum).isEqualTo(63);
@@ -328,8 +327,7 @@ class ApplierTest {
 
     @Test
     void snapshotCarriesStateDeduplicationTableAndTriggerCounters() {
-        applier.apply(
-                1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)), _ -> 1);
+        applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3), command(8, 4)), 1);
         applier.doWork();
         List<Bytes> image = chunksOf(capturedSnapshots().getFirst().image());
         Applier<Long> other = newApplier(new Counter(), proposals);
@@ -337,12 +335,12 @@ class ApplierTest {
         image.forEach(chunks::put);
         chunks.end();
         other.restore(chunks);
-        other.apply(4, List.of(command(100, 3), command(8, 4), command(16, 5)), _ -> 1);
+        other.apply(4, List.of(command(100, 3), command(8, 4), command(16, 5)), 1);
         other.doWork();
 
         DriverInbox.SnapshotCaptured again = capturedSnapshots().getLast();
         assertThat(again.index()).isEqualTo(6);
-        applier.apply(5, List.of(command(100, 3), command(16, 5)), _ -> 1);
+        applier.apply(5, List.of(command(100, 3), command(16, 5)), 1);
         applier.doWork();
         assertThat(chunksOf(again.image()))
                 .as("both members drop the duplicate")
@@ -351,7 +349,7 @@ class ApplierTest {
 
     @Test
     void defersEntriesAndReadsDuringRestore() {
-        applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3)), _ -> 1);
+        applier.apply(1, List.of(command(1, 1), command(2, 2), command(4, 3)), 1);
         applier.doWork();
         List<Bytes> image = chunksOf(capturedSnapshots().getFirst().image());
         CompletableFuture<ReadOutcome> read =
@@ -359,7 +357,7 @@ class ApplierTest {
         applier.read(9, reads.take(0).getFirst());
         SnapshotChunkQueue chunks = chunkQueue(9);
         applier.restore(chunks);
-        applier.apply(10, List.of(command(8, 10)), _ -> 1);
+        applier.apply(10, List.of(command(8, 10)), 1);
         chunks.put(image.getFirst());
         applier.doWork();
         assertThat(read).isNotDone();
@@ -395,8 +393,7 @@ class ApplierTest {
         behind.everSent = true;
         Applier<Long> elsewhere =
                 newApplier(new Counter(), new PendingProposals<>(16, 1000, MemoryShare.UNLIMITED));
-        elsewhere.apply(
-                1, List.of(command(1, inside.sequence), Payload.NO_OP, Payload.NO_OP), _ -> 1);
+        elsewhere.apply(1, List.of(command(1, inside.sequence), Payload.NO_OP, Payload.NO_OP), 1);
         elsewhere.doWork();
         Applier<Long> here = newApplier(counter, proposals);
         SnapshotChunkQueue chunks = chunkQueue(3);

@@ -139,7 +139,7 @@ final class IdleApplierTest {
 
     private static void applyEmptyEntry(Applier<Long> applier) {
         Payload entry = EntryCodec.emptyEntry(new ServerId(2), 1);
-        applier.apply(applier.lastApplied() + 1, List.of(entry), _ -> 1);
+        applier.apply(applier.lastApplied() + 1, List.of(entry), 1);
         while (applier.doWork()) {}
     }
 

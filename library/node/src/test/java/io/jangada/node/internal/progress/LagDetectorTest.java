@@ -12,8 +12,6 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-import java.util.List;
-
 class LagDetectorTest {
     private final LagDetector lag = new LagDetector(100);
 
@@ -60,7 +58,7 @@ class LagDetectorTest {
 
     private void receive(long now, int bytes) {
         Bytes command = Bytes.owned(new byte[bytes]);
-        lag.observeTraffic(now, List.of(EntryCodec.encode(new ProposalId(OTHER, 1, 1), command)));
+        lag.observeTraffic(now, EntryCodec.encode(new ProposalId(OTHER, 1, 1), command).size());
     }
 
     private void beginBurst(long commitIndex) {
