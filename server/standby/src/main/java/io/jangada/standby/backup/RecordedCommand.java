@@ -4,6 +4,7 @@ import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.raft.Bytes;
+import io.jangada.standby.state.RecordCodec;
 
 import java.util.List;
 
@@ -14,7 +15,7 @@ import java.util.List;
  * @param state the standby's encoded state before the command
  * @param pieces the staged events, if the command has ended their transfer
  */
-record RecordedCommand(
+public record RecordedCommand(
         Bytes state, boolean isActive, long transferId, List<Bytes> pieces, Bytes command) {
     private static final int TAG = 0xAA;
 
@@ -25,28 +26,13 @@ record RecordedCommand(
     Bytes encode() {
         FieldEncoder to = new FieldEncoder();
         to.oneByte(TAG);
-        write(state, to);
-        to.oneByte(isActive ? 1 : 0);
-        to.signed(transferId);
-        to.unsigned(pieces.size());
-        pieces.forEach(piece -> write(piece, to));
-        to.append(command);
+        RecordCodec.write(to, this);
         return to.bytes();
     }
 
     static RecordedCommand decode(Bytes recorded) {
-        FieldDecoder from =
-                new FieldDecoder(recorded.slice(1, recorded.size()), MalformedCommand::new);
-        return new RecordedCommand(
-                read(from), from.flag(), from.signed(), from.list(() -> read(from)), from.rest());
-    }
-
-    private static void write(Bytes bytes, FieldEncoder to) {
-        to.unsigned(bytes.size());
-        to.append(bytes);
-    }
-
-    private static Bytes read(FieldDecoder from) {
-        return Bytes.owned(from.value().array());
+        Bytes fields = recorded.slice(1, recorded.size());
+        return RecordCodec.read(
+                new FieldDecoder(fields, MalformedCommand::new), RecordedCommand.class);
     }
 }

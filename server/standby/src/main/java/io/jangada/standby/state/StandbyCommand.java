@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * What a standby and its source propose. Each entry also carries a session's fencing token, which
- * the commands from {@link BeginAttempt} on ignore.
+ * the commands from {@link BeginAttempt} on ignore. The components of a command are its stored
+ * {@linkplain RecordCodec format}.
  */
 public sealed interface StandbyCommand {
     /**
@@ -44,7 +45,8 @@ public sealed interface StandbyCommand {
     record Stop(String reason) implements StandbyCommand {}
 
     /** The promotion of cluster version 3, which logs of 0.7.0 hold. Nothing proposes it. */
-    record Promote(Promotion promotion, SourceMark mark) implements StandbyCommand {}
+    record Promote(long lastRevision, long bumpedRevision, SourceMark mark)
+            implements StandbyCommand {}
 
     /** Begins a history that the source has begun at the store's revision. */
     record AdoptHistory(History history) implements StandbyCommand {}

@@ -272,7 +272,8 @@ public final class StandbyMachine {
     }
 
     private boolean promote(StandbyCommand.Promote promote) {
-        Promotion promotion = promote.promotion();
+        Promotion promotion =
+                Promotion.ofVersion3(promote.lastRevision(), promote.bumpedRevision());
         if (promotion.lastRevision() != store().revision()) {
             return false;
         }

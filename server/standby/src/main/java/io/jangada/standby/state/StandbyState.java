@@ -1,7 +1,8 @@
 package io.jangada.standby.state;
 
 /**
- * All that a standby replicates besides its store and the pieces of a transfer.
+ * All that a standby replicates besides its store and the pieces of a transfer. Its components and
+ * theirs are a stored {@linkplain RecordCodec format}.
  *
  * @param token the fencing token of the session that may change the store
  * @param source the leader's {@code --follow} when the standby last went by that flag
