@@ -35,17 +35,7 @@ final class FailureClassifier {
 
     private static final String TOO_MANY_REQUESTS = "etcdserver: too many requests";
 
-    private static final String STANDBY = "jangada: this cluster is a read-only standby of ";
-
-    /** etcd under the fence of a promotion rejects each write with this, before it applies it. */
-    private static final String CORRUPT = "etcdserver: corrupt cluster";
-
     private FailureClassifier() {}
-
-    /** Returns whether the member has done nothing, and asks the client to try another. */
-    static boolean isSentAway(Status status) {
-        return String.valueOf(status.getDescription()).startsWith(MEMBER_BEHIND);
-    }
 
     /** Returns whether the server rejected the request only because it is overloaded. */
     static boolean isBusy(@Nullable String text) {
@@ -64,24 +54,21 @@ final class FailureClassifier {
 
     /**
      * Classifies a failed attempt. A rejection by a lagging member counts as not sent, because it
-     * guarantees that nothing was done. So does a rejection by a learner, a standby or a fenced
-     * etcd, if there is another endpoint to try.
+     * guarantees that nothing was done. So does a rejection by a learner, if there is another
+     * endpoint to try.
      *
      * @param sent false only if it is certain that the request was not sent
      */
     static Failure classify(Status status, boolean sent, int endpoints) {
         String text = String.valueOf(status.getDescription());
-        if (text.equals(UNSUPPORTED_FOR_LEARNER) || text.startsWith(STANDBY)) {
+        if (text.equals(UNSUPPORTED_FOR_LEARNER)) {
             return endpoints > 1 ? Failure.NOT_SENT : Failure.REFUSED;
-        }
-        if (text.equals(CORRUPT) && endpoints > 1) {
-            return Failure.NOT_SENT;
         }
         if (text.equals(UNHEALTHY)) {
             return Failure.REFUSED;
         }
         return switch (status.getCode()) {
-            case UNAVAILABLE -> connectionLost(sent && !isSentAway(status));
+            case UNAVAILABLE -> connectionLost(sent && !text.startsWith(MEMBER_BEHIND));
             case DEADLINE_EXCEEDED -> sent ? Failure.SLOW : Failure.NOT_SENT;
             case RESOURCE_EXHAUSTED -> classifyResourceExhausted(status, sent);
             case INVALID_ARGUMENT,

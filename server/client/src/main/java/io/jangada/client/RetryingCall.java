@@ -292,9 +292,7 @@ final class RetryingCall<Q, R, T> {
         if (refreshToken(status)) {
             return;
         }
-        // A fence rejects the write in the log, and the other cluster may take it.
-        boolean isFinal = recorded && !FailureClassifier.isSentAway(status);
-        Failure failure = isFinal ? Failure.REFUSED : classify(endpoint, status, sent);
+        Failure failure = recorded ? Failure.REFUSED : classify(endpoint, status, sent);
         if (failure == Failure.REFUSED && FailureClassifier.isBusy(status.getDescription())) {
             failure = policy.classifyBusy();
         } else if (failure == Failure.BROKEN

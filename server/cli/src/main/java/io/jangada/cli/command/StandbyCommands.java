@@ -53,13 +53,13 @@ public record StandbyCommands(
         }
     }
 
-    private boolean runWithoutArguments(String command) throws InterruptedException {
+    private boolean runWithoutArguments(String command) {
         flags.requireArguments(0, "standby " + command + " command accepts no arguments");
         boolean cancels = command.equals("promote") && flags.isEnabled("--cancel");
         if (cancels && flags.isEnabled("--force")) {
             throw new CommandException("--cancel and --force exclude each other");
         }
-        try (Client client = clients.apply(members()).build()) {
+        try (Client client = clients.apply(settings.endpoints()).build()) {
             UnaryCaller patient = longRunningCaller(client);
             return switch (command) {
                 case "status" -> status(new UnaryCaller(client));
@@ -68,10 +68,6 @@ public record StandbyCommands(
                 default -> cancels ? cancel(patient) : promote(patient);
             };
         }
-    }
-
-    private List<String> members() throws InterruptedException {
-        return new SingleClusterCheck(settings, clients).members();
     }
 
     private boolean status(UnaryCaller caller) {
@@ -160,12 +156,26 @@ public record StandbyCommands(
      */
     private boolean rejoin() throws InterruptedException {
         RejoinCommand rejoin = new RejoinCommand(flags, settings, console);
-        String member = members().getFirst();
+        String member = findMember();
         try (Client client =
                 clients.apply(List.of(member)).userAgent(RejoinCommand.USER_AGENT).build()) {
             rejoin.run(client, member, longRunningCaller(client));
         }
         return true;
+    }
+
+    /** Returns the first endpoint that responds, or else the last one. */
+    private String findMember() {
+        List<String> endpoints = settings.endpoints();
+        for (String endpoint : endpoints.subList(0, endpoints.size() - 1)) {
+            try (Client client = clients.apply(List.of(endpoint)).build()) {
+                var _ = client.members();
+                return endpoint;
+            } catch (CallException _) {
+                // The next endpoint may respond.
+            }
+        }
+        return endpoints.getLast();
     }
 
     private void print(

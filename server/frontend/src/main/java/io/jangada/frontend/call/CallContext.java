@@ -221,11 +221,6 @@ public abstract class CallContext implements Executor {
     /** Makes a gRPC client reconnect, so that it prefers its other endpoints. Thread-safe. */
     public void dismissClient() {}
 
-    /** Ends the call without a response, which on HTTP/1.1 closes the connection. Thread-safe. */
-    public void refuseWithoutResponse() {
-        exchange.runInOrder(exchange::refuse);
-    }
-
     /** Returns the {@link System#nanoTime} at which the client stops waiting, if it has said so. */
     public final OptionalLong deadlineNanos() {
         return hasDeadline ? OptionalLong.of(deadlineNanos) : OptionalLong.empty();

@@ -15,7 +15,7 @@ public enum ClientKind {
 
     /** Jangada's client knows the error's text, and chooses its endpoints itself. */
     JANGADA,
-    /** Patroni uses the JSON gateway, and leaves a member only if it gets no response. */
+    /** Patroni uses the JSON gateway, and asks for the members before it logs in. */
     PATRONI,
     /** Another cluster that follows this one, and must drain it when it is fenced. */
     STANDBY,

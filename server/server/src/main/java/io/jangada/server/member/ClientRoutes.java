@@ -26,7 +26,6 @@ import io.jangada.server.console.ConsoleApi;
 import io.jangada.server.console.ConsoleRoutes;
 import io.jangada.server.etcd.Services;
 import io.jangada.server.etcd.state.ServingTracker;
-import io.jangada.server.etcd.state.StandbyGate;
 import io.netty.handler.codec.http.HttpResponseStatus;
 
 import org.jspecify.annotations.Nullable;
@@ -74,12 +73,9 @@ record ClientRoutes(ServerConfig config, ClientFrontend frontend) {
                         config.receiveBytesMax(),
                         admission,
                         httpUrls.isEmpty() ? http : new Router(guard, Map.of()));
-        StandbyGate standby = services.executor().replica().standby();
         ServingTracker tracker = services.executor().replica().tracker();
         ConnectionSteering steering =
-                new ConnectionSteering(
-                        () -> tracker.turnsClientsAway() || standby.turnsClientsAway(),
-                        tracker::isStarting);
+                new ConnectionSteering(tracker::turnsClientsAway, tracker::isStarting);
         AuditLog audit = services.audit();
         RefusalListener refusals =
                 audit == null

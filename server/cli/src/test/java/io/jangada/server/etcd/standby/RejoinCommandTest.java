@@ -241,9 +241,7 @@ final class RejoinCommandTest {
     }
 
     @Test
-    void switchesOverOnlyWithTheEndpointsOfOneCluster() {
-        assertThat(run(endpoint(standby) + "," + endpoint(primary), "switchover").text())
-                .startsWith("Error: --endpoints must name one cluster");
+    void switchesOverOnlyAtTheStandby() {
         assertThat(run(endpoint(primary), "switchover").text()).contains("is not a standby");
 
         assertThat(run(endpoint(standby), "switchover").text())

@@ -92,13 +92,6 @@ public record Authenticator(
         return caller;
     }
 
-    /** Returns whether authentication is on, and nothing in the call names a user. */
-    boolean lacksLogin(CallContext call) {
-        String token = RequestHeaders.token(call.headers());
-        Caller caller = token == null ? certified(call.sslSession()) : tokens.caller(token);
-        return auth.get().isEnabled() && (caller == null || caller.name().isEmpty());
-    }
-
     /**
      * Ties a long-lived call, whose caller is set, to the login that it has begun with. Unlike its
      * token, that outlasts the token's TTL and the changes of other users.

@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.rpc;
 
+import io.grpc.Status;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ClientKind;
@@ -16,6 +17,7 @@ import io.jangada.server.etcd.rpc.MethodRules.Trait;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServingState;
+import io.jangada.server.etcd.state.StandbyGate;
 import io.jangada.server.metrics.GrpcMethodCounters;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
@@ -217,11 +219,6 @@ public final class CallChecks {
     }
 
     private void authenticate(ServiceCall call, MethodRules rules) {
-        if (rules.is(Trait.KEEP_ALIVE)
-                && call.clientKind() == ClientKind.PATRONI
-                && authenticator.lacksLogin(call)) {
-            executor.standby.checkRenewalOfPatroni(call);
-        }
         Consumer<@Nullable EtcdError> recheck = authenticator.identify(call, rules);
         if (recheck != null) {
             authorizeAfterRead(call, rules, recheck);
@@ -254,7 +251,7 @@ public final class CallChecks {
         checkPermission(caller, rules);
         ServingState state = replica.serving();
         if (state.isReadOnly()) {
-            executor.standby.check(state, rules, call);
+            checkReadOnly(state, rules, call.clientKind());
         }
         if (rules.isMonitored()) {
             authenticator.bindToLogin(call);
@@ -263,6 +260,23 @@ public final class CallChecks {
             rateLimiter.serveWithinRate(call, caller.name());
         } else {
             call.serve();
+        }
+    }
+
+    /** Throws the status of a call that a standby or a fenced cluster refuses in any case. */
+    private void checkReadOnly(ServingState state, MethodRules rules, ClientKind client) {
+        StandbyGate gate = replica.standby();
+        boolean isStopped = ServingTable.isStoppedByFence(state, rules.name(), client);
+        // Only the source's leader knows how long a lease has left.
+        if ((isStopped && rules.isUnary())
+                || rules.is(Trait.KEEP_ALIVE)
+                || (rules.is(Trait.TIME_TO_LIVE) && client != ClientKind.STANDBY)) {
+            throw gate.refusal();
+        }
+        // Clients reopen a watch after this code, and so outlast the fence of a switchover.
+        String missing = gate.missingCopy();
+        if (missing != null && (isStopped || (rules.is(Trait.READS_STORE) && gate.hasSource()))) {
+            throw Status.UNAVAILABLE.withDescription("jangada: " + missing).asRuntimeException();
         }
     }
 

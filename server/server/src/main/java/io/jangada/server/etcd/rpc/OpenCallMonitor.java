@@ -121,11 +121,10 @@ final class OpenCallMonitor {
     /** A lock or a campaign has proposed its key, so its client must not simply repeat it. */
     private void abort(OpenCall open) {
         ServingState state = replica.serving();
-        boolean isFenced = state.access() == ServingState.Access.FENCED;
-        if (isFenced && open.client.isBalancedByGrpc()) {
-            replica.standby().onClientSentAway();
-        }
-        Status status = isFenced ? EtcdError.READ_ONLY.status() : ServingTable.refusal(state);
+        Status status =
+                state.access() == ServingState.Access.FENCED
+                        ? Status.UNAVAILABLE.withDescription(EtcdError.READ_ONLY.text())
+                        : ServingTable.refusal(state);
         open.call.abort(
                 open.rules.isUnary() && status.getCode() == Status.Code.UNAVAILABLE
                         ? EtcdError.TIMED_OUT.status()

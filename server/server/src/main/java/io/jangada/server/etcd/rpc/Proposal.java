@@ -116,10 +116,7 @@ public abstract class Proposal implements ProposalCompletion<Result>, Runnable {
         Refusal invalid = RequestValidator.check(write, executor.txnOpsMax());
         caller = call.caller();
         if (serving.isReadOnly()) {
-            // The ID of a lease may be drawn anew in each attempt.
-            onError(
-                    executor.standby.refuse(
-                            call, write instanceof LeaseGrant ? LeaseGrant.class : write));
+            onError(replica.standby().refusal());
         } else if (invalid != null) {
             fail(EtcdError.of(invalid));
         } else if (serving.isFull() && replica.isDiskFull() && growsStore(write)) {
@@ -134,7 +131,7 @@ public abstract class Proposal implements ProposalCompletion<Result>, Runnable {
     /** Proposes a change of users or roles, whose call has just made a linearizable read. */
     public final void propose(AuthCommand change) {
         if (replica.isStandby()) {
-            onError(executor.standby.refuse(call, change.getClass())); // A password has a new salt.
+            onError(replica.standby().refusal());
         } else if (requireRoot()) {
             submit(replica.encode(caller, change), Use.USERS, StateCosts.ofChange(change));
         }

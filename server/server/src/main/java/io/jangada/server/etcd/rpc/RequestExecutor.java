@@ -47,7 +47,6 @@ public final class RequestExecutor {
     private static final int PENDING_READS_MAX = 1 << 16;
 
     private final Replica replica;
-    final StandbyErrors standby;
     private final Map<Executor, LoopBatcher<Proposal>> batchers = new ConcurrentHashMap<>();
     private final Semaphore readPermits = new Semaphore(PENDING_READS_MAX);
     private final int txnOpsMax;
@@ -72,7 +71,6 @@ public final class RequestExecutor {
         this.memory = memory;
         this.state = state;
         this.replica = replica;
-        this.standby = new StandbyErrors(replica.standby());
         this.txnOpsMax = txnOpsMax;
         this.authorizer = authorizer;
         this.budget = budget;
@@ -277,7 +275,7 @@ public final class RequestExecutor {
             } else if (call instanceof ServiceCall served
                     && ServingTable.isStoppedByFence(
                             state, served.method().name(), call.clientKind())) {
-                out.onError(standby.refuse(call, served.method().name()));
+                out.onError(replica.standby().refusal());
             } else {
                 afterSource(call, failure -> out.onError(StandbyGate.refuseRead(failure)), ready)
                         .run();

@@ -155,8 +155,8 @@ final class ServingTable {
      */
     static boolean endsAsReadOnly(
             ServingState state, MethodRules rules, ClientKind client, boolean startedWritable) {
-        return state.access() == Access.STANDBY
-                ? startedWritable && (rules.isUnary() || rules.is(Trait.KEEP_ALIVE))
+        return (rules.isUnary() || rules.is(Trait.KEEP_ALIVE))
+                ? startedWritable && state.isReadOnly()
                 : rules.is(Trait.WAITS_FOR_EVENTS) && isStoppedByFence(state, rules.name(), client);
     }
 

@@ -87,10 +87,10 @@ public enum EtcdError {
     NO_LEADER(Status.Code.UNAVAILABLE, "no leader"),
     /** Not in etcd. Clients repeat even a write after it, so the call must have had no effect. */
     BEHIND(Status.UNAVAILABLE.withDescription(RequestErrors.BEHIND_TEXT).asRuntimeException()),
-    /** A write that has reached the log after a fence. Clients take it for {@link #BEHIND}. */
+    /** Not in etcd. A write has reached the log after a fence, and has had no effect. */
     READ_ONLY(
-            Status.UNAVAILABLE
-                    .withDescription(RequestErrors.BEHIND_TEXT + ": this cluster is fenced")
+            Status.FAILED_PRECONDITION
+                    .withDescription("jangada: this cluster is fenced")
                     .asRuntimeException()),
     NOT_LEADER(Status.Code.FAILED_PRECONDITION, "not leader"),
     BAD_TRANSFEREE(Status.Code.FAILED_PRECONDITION, "bad leader transferee"),

@@ -11,21 +11,14 @@ import io.jangada.standby.state.StandbyState;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /** Tells whether a member belongs to a standby or to a fenced cluster. Thread-safe. */
 public final class StandbyGate {
-
-    /** A client that was sent away reconnects within this time. */
-    private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(2);
-
     private final StandbyMachine machine;
     private final @Nullable String configuredSource;
     private volatile @Nullable SourceFollower follower;
     private volatile @Nullable SourceReadBarrier barrier;
-    private volatile long sentAwayNanos = System.nanoTime() - RECONNECT_NANOS;
 
     /**
      * @param configuredSource null if the member was started without {@code --follow}
@@ -85,32 +78,27 @@ public final class StandbyGate {
      */
     public @Nullable String missingCopy() {
         if (isFenced()) {
-            return "this cluster is fenced, because " + fence().successor() + " takes over";
+            return describe(fence());
         }
         return isActive() && !machine.state().hasCopy()
                 ? "this standby has no copy of " + source() + " yet"
                 : null;
     }
 
-    /** Whether this standby has begun to fence its source. */
-    public boolean isBeingPromoted() {
-        return machine.state().attempt().isActive();
+    /** Returns the error of a call that this read-only cluster has refused, without any effect. */
+    public StatusRuntimeException refusal() {
+        Fence fence = fence();
+        return Status.FAILED_PRECONDITION
+                .withDescription(
+                        fence.isRaised()
+                                ? "jangada: " + describe(fence)
+                                : "jangada: this cluster is a read-only standby of %s; send the request there, or promote the standby"
+                                        .formatted(source()))
+                .asRuntimeException();
     }
 
-    /** Compares this member's clock with that of the leader which promoted the cluster. */
-    public boolean wasPromotedWithin(Duration time) {
-        long ageMillis = System.currentTimeMillis() - machine.state().promotion().timeMillis();
-        return Math.abs(ageMillis) < time.toMillis();
-    }
-
-    /** Notes that a gRPC client was told to reconnect, and to use its other endpoints meanwhile. */
-    public void onClientSentAway() {
-        sentAwayNanos = System.nanoTime();
-    }
-
-    /** Whether new connections are delayed. A standby that has only readers delays none. */
-    public boolean turnsClientsAway() {
-        return System.nanoTime() - sentAwayNanos < RECONNECT_NANOS && isActive();
+    private static String describe(Fence fence) {
+        return "this cluster is fenced, because " + fence.successor() + " takes over";
     }
 
     public static StatusRuntimeException refuseRead(String reason) {

@@ -2,11 +2,9 @@ package io.jangada.server.etcd.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 
-import io.grpc.Status;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
@@ -19,14 +17,10 @@ import io.jangada.api.etcdserverpb.WatchGrpc;
 import io.jangada.api.etcdserverpb.WatchRequest;
 import io.jangada.api.jangadapb.StandbyFenceRequest;
 import io.jangada.api.jangadapb.StandbyGrpc;
-import io.jangada.api.jangadapb.StandbyPromoteRequest;
-import io.jangada.api.jangadapb.StandbySwitchoverRequest;
 import io.jangada.api.v3lockpb.LockGrpc;
 import io.jangada.api.v3lockpb.LockRequest;
+import io.jangada.client.CallException;
 import io.jangada.client.Client;
-import io.jangada.client.KeepAlive;
-import io.jangada.client.Lock;
-import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.TestMember;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.testing.Await;
@@ -42,22 +36,15 @@ import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** What clients see of a fenced cluster and of a standby. */
 @Tag("long")
 final class StandbyClientsTest {
     private static final String READ_ONLY = "this cluster is a read-only standby of";
-    private static final String BEHIND = "etcdserver: this member is behind, nothing was done";
+    private static final String FENCED = "jangada: this cluster is fenced";
 
     @TempDir private Path folder;
 
@@ -136,7 +123,7 @@ final class StandbyClientsTest {
         assertThat(watch.read().getCreated()).isTrue();
 
         changeFence(StandbyFenceRequest.Action.RAISE);
-        assertThatThrownBy(watch::read).hasMessageContaining(BEHIND);
+        assertThatThrownBy(watch::read).hasMessage("UNAVAILABLE: " + FENCED);
 
         while (list.hasNext()) {
             listed += list.next().getRangeResponse().getKvsCount();
@@ -163,12 +150,11 @@ final class StandbyClientsTest {
 
             changeFence(StandbyFenceRequest.Action.RAISE);
 
-            assertThatThrownBy(keepAlive::read).hasMessageContaining(BEHIND);
-            assertThatThrownBy(watch::read).hasMessageContaining(BEHIND);
+            assertThatThrownBy(keepAlive::read).hasMessage("UNAVAILABLE: " + FENCED);
+            assertThatThrownBy(watch::read).hasMessage("UNAVAILABLE: " + FENCED);
             // The waiter has written its key, so its error must not promise that nothing was done.
             assertThatThrownBy(waiter::get)
-                    .hasMessageContaining(Status.Code.UNAVAILABLE.name())
-                    .hasMessageNotContaining(BEHIND);
+                    .hasMessageEndingWith("UNAVAILABLE: etcdserver: request timed out");
         }
     }
 
@@ -183,14 +169,12 @@ final class StandbyClientsTest {
         try (Client client = source.client().build()) {
             assertThat(client.members().header().clusterId())
                     .isEqualTo(source.replica().clusterId());
-            // The deadline may fall into the last attempt, which then has no reason.
-            Client brief = client.withTimeout(Duration.ofSeconds(2));
-            Await.until(
-                    "the fence's reason",
-                    () ->
-                            String.valueOf(catchThrowable(() -> brief.get("k")))
-                                    .contains("fenced, because http://next takes over"));
-
+            for (Runnable call :
+                    List.<Runnable>of(() -> client.get("k"), () -> client.put("k", "v"))) {
+                assertThatThrownBy(call::run)
+                        .isInstanceOf(CallException.Failed.class)
+                        .hasMessageEndingWith(FENCED + ", because http://next takes over");
+            }
             changeFence(StandbyFenceRequest.Action.LIFT);
 
             client.put("k", "v");
@@ -199,76 +183,22 @@ final class StandbyClientsTest {
     }
 
     @Test
-    void clientOfBothClustersWorksAcrossSwitchovers() throws Exception {
-        TestMember standby = startStandby();
-        AtomicBoolean isDone = new AtomicBoolean();
-        AtomicInteger writes = new AtomicInteger();
-        try (Client client =
-                        Client.builder()
-                                .endpoints(List.of(endpoint(standby), endpoint(source)))
-                                .timeout(Await.TIMEOUT)
-                                .build();
-                ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-                KeepAlive keepAlive = client.keepAlive(client.grantLease(60).id(), _ -> {})) {
-            Lock held = client.lock("lock", 60);
-            Future<Lock> waiter = threads.submit(() -> client.lock("lock", 60));
-            Runnable write =
-                    () -> {
-                        while (!isDone.get()) {
-                            client.put("counter", "v");
-                            writes.incrementAndGet();
-                        }
-                    };
-            List<Future<?>> writers = List.of(threads.submit(write), threads.submit(write));
-            try {
-                for (TestMember next : List.of(standby, source)) {
-                    var _ =
-                            StandbyGrpc.newBlockingStub(next.channel())
-                                    .switchover(StandbySwitchoverRequest.getDefaultInstance());
-                    int before = writes.get();
-                    Await.until(
-                            "more writes",
-                            () ->
-                                    writes.get() > before + 50
-                                            || writers.stream().anyMatch(Future::isDone));
-                    TestMember old = next == source ? standby : source;
-                    Await.until(
-                            "the old primary to follow",
-                            () ->
-                                    old.replica().standby().follower().status().state()
-                                            == StandbyStatus.State.FOLLOWING);
-                }
-            } finally {
-                isDone.set(true);
-                held.close();
-            }
-            for (Future<?> writer : writers) {
-                writer.get();
-            }
-            waiter.get().close();
-            assertThat(client.get("counter").orElseThrow().version()).isEqualTo(writes.get());
-            assertThat(keepAlive.lost()).isNotDone();
-        }
-    }
-
-    @Test
-    void goClientMovesOnOrLearnsThatItHasReachedAStandby() throws Exception {
+    void standbyGivesEveryClientTheSameError() throws Exception {
         Tools.require("etcdctl");
         TestMember standby = startStandby();
-        String both = endpoint(standby) + "," + endpoint(source);
 
-        for (int i = 0; i < 10; i++) {
-            assertThat(etcdctl(both, "put", "k", "v")).endsWith("OK\n");
-        }
         String error = "code = FailedPrecondition desc = jangada: " + READ_ONLY;
         assertThat(etcdctl(endpoint(standby), "put", "k", "v")).contains(error);
         assertThat(etcdctl(endpoint(standby), "lease", "grant", "60")).contains(error);
         assertThat(etcdctl(endpoint(standby), "lock", "name")).contains(error);
         assertThat(etcdctl(endpoint(standby), "lease", "keep-alive", "--once", "1"))
                 .contains(error);
-        try (Client alone = standby.client().build()) {
-            assertThatThrownBy(() -> alone.put("k", "v")).hasMessageContaining(READ_ONLY);
+        try (Client client = Client.connect(endpoint(standby), endpoint(standby))) {
+            assertThatThrownBy(() -> client.put("k", "v")).hasMessageContaining(READ_ONLY);
         }
+        assertThat(asPatroni(standby, "kv/put", "{\"key\":\"aw==\"}")).contains(READ_ONLY);
+        assertThat(asPatroni(standby, "lease/keepalive", "{\"ID\":1}")).contains(READ_ONLY);
+        assertThat(asPatroni(standby, "cluster/member/list", "{}")).contains(endpoint(standby));
     }
 
     private static String etcdctl(String endpoints, String... arguments) throws IOException {
@@ -281,47 +211,6 @@ final class StandbyClientsTest {
             return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         } finally {
             process.destroyForcibly();
-        }
-    }
-
-    @Test
-    void patroniGetsNeitherMembersNorAResponseToItsWrites() throws Exception {
-        TestMember standby = startStandby();
-
-        assertThat(asPatroni(standby, "cluster/member/list", "{}")).contains(READ_ONLY);
-        assertThat(asPatroni(standby, "kv/range", "{\"key\":\"aw==\"}")).contains("200 OK");
-        assertThat(asPatroni(standby, "kv/put", "{\"key\":\"aw==\"}")).isEmpty();
-        assertThat(asPatroni(standby, "lease/keepalive", "{\"ID\":1}")).isEmpty();
-        changeFence(StandbyFenceRequest.Action.RAISE);
-        assertThat(asPatroni(source, "kv/range", "{\"key\":\"aw==\"}")).isEmpty();
-    }
-
-    @Test
-    void patroniMayRepeatARenewalWithoutALoginAfterAPromotion() throws Exception {
-        TestMember standby = startStandby();
-        var _ =
-                StandbyGrpc.newBlockingStub(standby.channel())
-                        .promote(StandbyPromoteRequest.getDefaultInstance());
-        standby.enableAuth();
-
-        assertThat(asPatroni(standby, "lease/keepalive", "{\"ID\":1}"))
-                .contains("503 Service Unavailable", "log in again");
-    }
-
-    @Test
-    void clientOfBothWritesPastAFencedEtcd() throws Exception {
-        try (RealEtcd etcd = RealEtcd.start(Files.createDirectory(folder.resolve("etcd")))) {
-            TestMember standby = startStandby(etcd.endpoint());
-            var _ =
-                    StandbyGrpc.newBlockingStub(standby.channel())
-                            .promote(StandbyPromoteRequest.getDefaultInstance());
-
-            try (Client client = Client.connect(etcd.endpoint(), endpoint(standby))) {
-                for (int i = 0; i < 4; i++) {
-                    assertThat(client.put("k", "v").header().clusterId())
-                            .isEqualTo(standby.replica().clusterId());
-                }
-            }
         }
     }
 
