@@ -148,26 +148,10 @@ final class EtcdConnection implements SourceConnection {
 
     @Override
     public Watch watch(long fromRevision, boolean inFragments) {
-        WatchCall call =
-                new WatchCall(
-                        channel,
-                        WatchCreateRequest.newBuilder()
-                                .setKey(ANY_KEY)
-                                .setRangeEnd(ANY_KEY)
-                                .setStartRevision(fromRevision)
-                                .setFragment(inFragments)
-                                .build());
-        return new Watch() {
-            @Override
-            public CompletableFuture<Events> next() {
-                return start(call::next);
-            }
-
-            @Override
-            public void cancel() {
-                call.cancel();
-            }
-        };
+        WatchCreateRequest.Builder all =
+                WatchCreateRequest.newBuilder().setKey(ANY_KEY).setRangeEnd(ANY_KEY);
+        return new WatchCall(
+                this, channel, all.setStartRevision(fromRevision).setFragment(inFragments));
     }
 
     @Override

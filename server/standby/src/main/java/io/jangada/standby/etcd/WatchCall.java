@@ -8,7 +8,8 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.ExtensionRegistryLite;
 import com.google.protobuf.WireFormat;
 
-import io.grpc.KnownLength;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusException;
@@ -21,62 +22,58 @@ import io.jangada.api.mvccpb.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Value;
+import io.jangada.raft.Bytes;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
+import io.jangada.transport.internal.codec.BytesMarshaller;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One watch of the source, read by one thread at a time. A response stays encoded until its events
- * are taken, because half a million deletes would take ten times their size as objects.
+ * One watch of all keys. It reads ahead, because etcd sends a response for each revision, and
+ * fetching them one by one would take three hand-overs between threads for each. A response stays
+ * encoded until its events are taken, because half a million deletes would take ten times their
+ * size as objects.
  */
-final class WatchCall {
-    private static final MethodDescriptor<WatchRequest, byte[]> WATCH =
+final class WatchCall extends ClientCall.Listener<Bytes> implements SourceConnection.Watch {
+    private static final MethodDescriptor<WatchRequest, Bytes> WATCH =
             WatchGrpc.getWatchMethod().toBuilder(
-                            WatchGrpc.getWatchMethod().getRequestMarshaller(), new Encoded())
+                            WatchGrpc.getWatchMethod().getRequestMarshaller(),
+                            BytesMarshaller.INSTANCE)
                     .build();
 
     private static final int EVENTS_TAG =
             (WatchResponse.EVENTS_FIELD_NUMBER << 3) | WireFormat.WIRETYPE_LENGTH_DELIMITED;
 
-    private static final class Encoded implements MethodDescriptor.Marshaller<byte[]> {
-        @Override
-        public InputStream stream(byte[] message) {
-            return new ByteArrayInputStream(message);
-        }
+    private static final int READ_AHEAD_BYTES = 256 << 10;
 
-        @Override
-        public byte[] parse(InputStream message) {
-            try {
-                // readAllBytes would allocate 16 KiB for each response.
-                return message instanceof KnownLength
-                        ? message.readNBytes(message.available())
-                        : message.readAllBytes();
-            } catch (IOException unreadable) {
-                throw new UncheckedIOException(unreadable);
-            }
-        }
-    }
+    /** What a response costs on the heap besides its bytes. */
+    private static final int RESPONSE_BYTES = 24;
 
+    private final EtcdConnection connection;
     private final SourceChannel channel;
-    private final WatchCreateRequest request;
-    private volatile @Nullable ResponseQueue responses;
-    private volatile boolean isCancelled;
+    private final WatchRequest request;
 
-    WatchCall(SourceChannel channel, WatchCreateRequest request) {
+    // Guarded by this. One response is requested unless enough are waiting.
+    private @Nullable ClientCall<WatchRequest, Bytes> call;
+    private List<byte[]> responses = new ArrayList<>();
+    private long bytes;
+    private @Nullable Status end;
+
+    WatchCall(EtcdConnection connection, SourceChannel channel, WatchCreateRequest.Builder create) {
+        this.connection = connection;
         this.channel = channel;
-        this.request = request;
+        this.request = WatchRequest.newBuilder().setCreateRequest(create).build();
     }
 
     /** A watch from a compacted revision is cancelled with the compact revision. */
@@ -102,24 +99,23 @@ final class WatchCall {
         }
     }
 
+    @Override
+    public CompletableFuture<SourceConnection.Events> next() {
+        return connection.start(this::read);
+    }
+
     /** Waits for a response that has events, and returns those of all that have arrived. */
-    SourceConnection.Events next() throws StatusException, InterruptedException, IOException {
-        ResponseQueue queue = responses;
-        if (queue == null) {
-            responses =
-                    queue =
-                            ResponseQueue.start(
-                                    channel.newCall(WATCH),
-                                    WatchRequest.newBuilder().setCreateRequest(request).build());
-            if (isCancelled) {
-                queue.cancel();
-            }
+    private SourceConnection.Events read()
+            throws StatusException, InterruptedException, IOException {
+        if (isNew()) {
+            // This may log in, which a cancellation must not wait for.
+            open(channel.newCall(WATCH));
         }
         List<Iterator<KeyValue>> parts = new ArrayList<>();
         boolean isFragment = false;
         long replayRevision = 0;
         while (parts.isEmpty()) {
-            for (byte[] encoded : takeAll(queue)) {
+            for (byte[] encoded : takeAll()) {
                 WatchResponse head = withoutEvents(encoded);
                 requireOpen(head);
                 PeekingIterator<KeyValue> events = Iterators.peekingIterator(eventsOf(encoded));
@@ -136,12 +132,68 @@ final class WatchCall {
                 Iterators.concat(parts.iterator()), isFragment, replayRevision);
     }
 
-    void cancel() {
-        isCancelled = true;
-        ResponseQueue queue = responses;
-        if (queue != null) {
-            queue.cancel();
+    private synchronized boolean isNew() {
+        return call == null && end == null;
+    }
+
+    private synchronized void open(ClientCall<WatchRequest, Bytes> opened) {
+        if (isNew()) {
+            call = opened;
+            opened.start(this, new Metadata());
+            opened.sendMessage(request);
+            opened.request(1);
         }
+    }
+
+    @Override
+    public synchronized void onMessage(Bytes response) {
+        responses.add(response.toArray());
+        bytes += RESPONSE_BYTES + response.size();
+        if (bytes < READ_AHEAD_BYTES) {
+            Objects.requireNonNull(call).request(1);
+        }
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void onClose(Status status, Metadata trailers) {
+        end = status;
+        notifyAll();
+    }
+
+    @Override
+    public synchronized void cancel() {
+        if (call == null) {
+            end = Status.CANCELLED;
+        } else {
+            call.cancel("the watch is no longer read", null);
+        }
+    }
+
+    private synchronized List<byte[]> takeAll() throws InterruptedException {
+        while (responses.isEmpty()) {
+            if (end != null) {
+                throw explain(end);
+            }
+            wait();
+        }
+        List<byte[]> taken = responses;
+        boolean wasFull = bytes >= READ_AHEAD_BYTES;
+        responses = new ArrayList<>();
+        bytes = 0;
+        if (wasFull) {
+            Objects.requireNonNull(call).request(1);
+        }
+        return taken;
+    }
+
+    private StandbyException explain(Status status) {
+        StandbyException failure = channel.explain(status.asException());
+        return switch (status.getCode()) {
+            case OK -> channel.failed("the watch has ended");
+            case RESOURCE_EXHAUSTED -> new StandbyException(Kind.UNWATCHABLE, failure.reason());
+            default -> failure;
+        };
     }
 
     private void requireOpen(WatchResponse head) {
@@ -153,21 +205,6 @@ final class WatchCall {
         }
         if (head.getCanceled()) {
             throw channel.failed("the watch was cancelled: " + head.getCancelReason());
-        }
-    }
-
-    private List<byte[]> takeAll(ResponseQueue from) throws StatusException, InterruptedException {
-        try {
-            List<byte[]> taken = from.takeAll();
-            if (taken.isEmpty()) {
-                throw channel.failed("the watch has ended");
-            }
-            return taken;
-        } catch (StatusException failure) {
-            if (failure.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED) {
-                throw new StandbyException(Kind.UNWATCHABLE, channel.explain(failure).reason());
-            }
-            throw failure;
         }
     }
 
