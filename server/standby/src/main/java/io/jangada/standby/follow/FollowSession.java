@@ -63,13 +63,7 @@ final class FollowSession {
                 })
                 .thenCompose(reader -> {
                     metadata = new MetadataSync(link);
-                    stream =
-                            new RevisionStream(
-                                    link,
-                                    source,
-                                    metadata.newPreconditions(),
-                                    reader,
-                                    copy != null);
+                    stream = new RevisionStream(link, source, metadata, reader, copy != null);
                     copy = null;
                     stream.start();
                     return metadata.run();

@@ -1,5 +1,7 @@
 package io.jangada.standby.follow;
 
+import com.google.common.collect.Lists;
+
 import io.jangada.kv.Key;
 import io.jangada.kv.Lease;
 import io.jangada.kv.internal.command.RevisionImporter;
@@ -8,11 +10,13 @@ import io.jangada.standby.state.StandbyCommand;
 import io.jangada.standby.state.StandbyCommand.LeaseTtl;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /**
  * Replicates the source's leases. Their list does not show that one was revoked and granted again
@@ -23,6 +27,7 @@ final class LeaseSync {
     private static final int RECHECKS_MAX = 1000;
 
     private static final int LEASE_BYTES = 20;
+    private static final int IN_FLIGHT_MAX = 64;
 
     private final SessionLink link;
 
@@ -32,6 +37,9 @@ final class LeaseSync {
     /** The leases whose puts an earlier session may have written after its last round. */
     private final SortedSet<Long> inherited = new TreeSet<>();
 
+    /** The leases that the store lacks, of the events of the next command. */
+    private final SortedSet<Long> missing = new TreeSet<>();
+
     /** Where the search for leases without keys continues in the source's list. */
     private int nextPlace;
 
@@ -40,8 +48,36 @@ final class LeaseSync {
         link.store().leases().forEach(lease -> inherited.add(lease.id()));
     }
 
+    /** Notes the lease of a put in the next command. */
     void onPut(long lease) {
         used.add(lease);
+        if (link.store().lease(lease) == null) {
+            missing.add(lease);
+        }
+    }
+
+    /** Yields the leases that the next command must set. */
+    CompletableFuture<List<LeaseTtl>> takeMissing() {
+        CompletableFuture<List<LeaseTtl>> found = ttlsOf(link, missing);
+        missing.clear();
+        return found;
+    }
+
+    /** Asks the source for TTLs, which it tells only one at a time. */
+    static CompletableFuture<List<LeaseTtl>> ttlsOf(SessionLink link, Collection<Long> ids) {
+        List<LeaseTtl> found = new ArrayList<>();
+        Function<Long, CompletableFuture<?>> ask =
+                id ->
+                        link.ask(source -> source.leaseTtl(id))
+                                .thenAccept(ttl -> found.add(new LeaseTtl(id, ttl)));
+        return Scope.inTurn(
+                        Lists.partition(List.copyOf(ids), IN_FLIGHT_MAX),
+                        part ->
+                                CompletableFuture.allOf(
+                                        part.stream()
+                                                .map(ask)
+                                                .toArray(CompletableFuture<?>[]::new)))
+                .thenApply(_ -> found);
     }
 
     /**
@@ -66,7 +102,7 @@ final class LeaseSync {
                             listed.stream()
                                     .filter(id -> exactly || doubtful.contains(id) || lacksTtl(id))
                                     .toList();
-                    return LeaseLookup.ttlsOf(link, asked)
+                    return ttlsOf(link, asked)
                             .thenCompose(found -> propose(changes(held, listed, found)));
                 });
     }
@@ -110,13 +146,8 @@ final class LeaseSync {
     }
 
     private CompletableFuture<Void> propose(List<LeaseTtl> changes) {
-        CompletableFuture<Void> proposed = Scope.done();
-        int perCommand = Math.max(1, link.context.pieceBytes() / LEASE_BYTES);
-        for (int from = 0; from < changes.size(); from += perCommand) {
-            List<LeaseTtl> part =
-                    changes.subList(from, Math.min(changes.size(), from + perCommand));
-            proposed = proposed.thenCompose(_ -> link.propose(new StandbyCommand.SetLeases(part)));
-        }
-        return proposed;
+        return Scope.inTurn(
+                Lists.partition(changes, Math.max(1, link.context.pieceBytes() / LEASE_BYTES)),
+                part -> link.propose(new StandbyCommand.SetLeases(part)));
     }
 }

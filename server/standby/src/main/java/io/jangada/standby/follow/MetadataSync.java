@@ -1,8 +1,11 @@
 package io.jangada.standby.follow;
 
+import io.jangada.kv.KeyValue;
 import io.jangada.standby.state.StandbyCommand;
+import io.jangada.standby.state.StandbyCommand.LeaseTtl;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -22,8 +25,16 @@ final class MetadataSync {
         this.auth = new AuthSync(link, this::syncCompaction);
     }
 
-    WritePreconditions newPreconditions() {
-        return new WritePreconditions(link, leases, auth);
+    /** Notes an event of the next command. */
+    void onEvent(KeyValue event) {
+        if (event.lease() != 0) {
+            leases.onPut(event.lease());
+        }
+    }
+
+    /** Completes when the events so far may be written, with the leases that their command sets. */
+    CompletableFuture<List<LeaseTtl>> prepareWrite(long lastRevision) {
+        return auth.protect(lastRevision).thenCompose(_ -> leases.takeMissing());
     }
 
     /** Polls until that fails. */

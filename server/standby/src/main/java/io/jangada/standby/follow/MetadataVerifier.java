@@ -115,7 +115,7 @@ final class MetadataVerifier {
         link.store().leases().forEach(lease -> leaseSuspects.put(lease.id(), 0L));
         return link.ask(SourceConnection::position)
                 .thenCompose(_ -> link.ask(SourceConnection::leases))
-                .thenCompose(listed -> LeaseLookup.ttlsOf(link, listed))
+                .thenCompose(listed -> LeaseSync.ttlsOf(link, listed))
                 .thenAccept(found -> {
                     found.forEach(lease -> leaseSuspects.put(lease.id(), lease.ttl()));
                     leases = found.stream().filter(lease -> lease.ttl() > 0).count();
@@ -151,7 +151,7 @@ final class MetadataVerifier {
     }
 
     private CompletableFuture<Void> excuseChangedLeases() {
-        return LeaseLookup.ttlsOf(link, leaseSuspects.keySet())
+        return LeaseSync.ttlsOf(link, leaseSuspects.keySet())
                 .thenAccept(found -> {
                     for (LeaseTtl lease : found) {
                         if (!Objects.equals(leaseSuspects.get(lease.id()), lease.ttl())) {

@@ -8,7 +8,7 @@ import io.jangada.standby.follow.WatchReader.Boundary;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
 import io.jangada.standby.state.EventStream;
-import io.jangada.standby.state.StandbyCommand;
+import io.jangada.standby.state.StandbyCommand.WriteRevisions;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ final class RevisionStream {
 
     private final SessionLink link;
     private final SourceMonitor monitor;
-    private final WritePreconditions preconditions;
+    private final MetadataSync metadata;
     private final WatchReader reader;
     private final boolean followsCopy;
     private final long startRevision;
@@ -50,12 +50,12 @@ final class RevisionStream {
     RevisionStream(
             SessionLink link,
             SourceMonitor monitor,
-            WritePreconditions preconditions,
+            MetadataSync metadata,
             WatchReader reader,
             boolean followsCopy) {
         this.link = link;
         this.monitor = monitor;
-        this.preconditions = preconditions;
+        this.metadata = metadata;
         this.reader = reader;
         this.followsCopy = followsCopy;
         startRevision = sentRevision = confirmedRevision = link.store().revision();
@@ -132,11 +132,9 @@ final class RevisionStream {
         }
         return link.stage(false, events, link.context.pieceBytes())
                 .thenCompose(tail ->
-                        preconditions
-                                .establish()
-                                .thenCompose(leases ->
-                                        link.propose(
-                                                new StandbyCommand.WriteRevisions(leases, tail))));
+                        metadata.prepareWrite(sentRevision)
+                                .thenApply(leases -> new WriteRevisions(leases, tail)))
+                .thenCompose(link::propose);
     }
 
     private Bytes takeEvents() {
@@ -154,7 +152,7 @@ final class RevisionStream {
             bytes += EventQueue.bytesOf(event);
             sentRevision = event.modRevision();
             EventStream.write(event, to);
-            preconditions.add(event);
+            metadata.onEvent(event);
         }
         return to.bytes();
     }

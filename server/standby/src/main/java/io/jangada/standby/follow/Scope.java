@@ -1,7 +1,9 @@
 package io.jangada.standby.follow;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -57,6 +59,16 @@ final class Scope {
                                 end.complete(null);
                             }
                         });
+    }
+
+    /** Runs {@code step} for one item after the other, until it fails. */
+    static <T> CompletableFuture<Void> inTurn(
+            List<T> items, Function<T, CompletableFuture<Void>> step) {
+        CompletableFuture<Void> last = done();
+        for (T item : items) {
+            last = last.thenCompose(_ -> step.apply(item));
+        }
+        return last;
     }
 
     static CompletableFuture<Void> done() {

@@ -46,20 +46,10 @@ final class TaskLoop {
      * call this.
      */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> request) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        execute(() -> {
-            var _ =
-                    CompletableFuture.completedFuture(request)
-                            .thenCompose(Supplier::get)
-                            .whenComplete((value, thrown) -> {
-                                if (thrown == null) {
-                                    result.complete(value);
-                                } else {
-                                    result.completeExceptionally(StandbyException.of(thrown));
-                                }
-                            });
-        });
-        return result;
+        return CompletableFuture.completedFuture(request)
+                .thenComposeAsync(Supplier::get, this::execute)
+                .exceptionallyCompose(
+                        thrown -> CompletableFuture.failedFuture(StandbyException.of(thrown)));
     }
 
     void schedule(long delayNanos, Runnable task) {
