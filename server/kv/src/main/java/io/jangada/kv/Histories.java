@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 
 /**
  * The history of a store and its ancestors, oldest first. It is empty until the first leader begins
- * one, and in data from etcd.
+ * one, and in data that has only ever been in etcd.
  */
 public record Histories(List<History> all) {
 
@@ -174,6 +174,36 @@ public record Histories(List<History> all) {
         List<History> next = new ArrayList<>(all);
         next.add(child);
         return new Histories(next.subList(Math.max(0, next.size() - COUNT_MAX), next.size()));
+    }
+
+    /**
+     * Returns the histories of a backup that etcd has continued. etcd forks without a record, so a
+     * sibling takes the current history's place, and keeps only its gap.
+     *
+     * @param salt tells the siblings of one history apart
+     */
+    public Histories continuedInEtcd(long salt) {
+        History old = current();
+        if (old == null) {
+            return this;
+        }
+        long id = (31 * old.id() + salt) | 1;
+        return new Histories(all.subList(0, all.size() - 1))
+                .with(
+                        new History(
+                                id,
+                                old.parentId(),
+                                id,
+                                old.forkRevision(),
+                                old.firstRevision(),
+                                History.Cause.IMPORTED,
+                                old.timeMillis()));
+    }
+
+    /** Whether {@link #continuedInEtcd} has made the current history, whose token is its ID. */
+    public boolean endsInEtcd() {
+        History last = current();
+        return last != null && last.cause() == History.Cause.IMPORTED && last.token() == last.id();
     }
 
     /** The one format of stores, snapshots and backups; {@code kv/DESIGN.md} gives it. */

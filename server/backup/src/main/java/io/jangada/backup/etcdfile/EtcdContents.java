@@ -17,7 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -47,13 +47,14 @@ final class EtcdContents implements AutoCloseable {
     private final EtcdAuthDecoder auth = new EtcdAuthDecoder();
     private final NavigableMap<Long, io.jangada.api.internal.leasepb.Lease> leases =
             new TreeMap<>();
-    private final Set<AlarmType> alarms = EnumSet.noneOf(AlarmType.class);
+    private final List<AlarmMember> alarms = new ArrayList<>();
+    private final Set<String> memberIds = new HashSet<>();
     private final List<String> missingBuckets = new ArrayList<>(REQUIRED_BUCKETS);
     private final CRC32C hash = new CRC32C();
     private long compactRevision = -1;
     private Histories histories = Histories.NONE;
     private String storageVersion = "";
-    private boolean hasRaftState;
+    private boolean hasLogIndex;
     private long records;
     private long recordBytes;
 
@@ -76,6 +77,8 @@ final class EtcdContents implements AutoCloseable {
         reader.scan(
                 Set.of(EtcdSchema.META_BUCKET, EtcdSchema.JANGADA_BUCKET)::contains,
                 (_, entry) -> decode(entry, this::addMeta));
+        // etcd takes a skipped revision for an ordinary one, and may compact there.
+        compactRevision = histories.ceiling(compactRevision);
         this.keys =
                 new EtcdKeyIndex(compactRevision, histories, temporaryDirectory, sortMemoryBytes);
         try {
@@ -143,7 +146,7 @@ final class EtcdContents implements AutoCloseable {
                 check(VERSION.matcher(storageVersion).matches(), "the storage version is corrupt");
             }
             case EtcdSchema.HISTORIES -> histories = Histories.decode(entry.value());
-            case EtcdSchema.CONSISTENT_INDEX -> hasRaftState = true;
+            case EtcdSchema.CONSISTENT_INDEX -> hasLogIndex = true;
             default -> {} // The others describe etcd's Raft log.
         }
     }
@@ -155,11 +158,10 @@ final class EtcdContents implements AutoCloseable {
             case EtcdSchema.AUTH_BUCKET, EtcdSchema.USERS_BUCKET, EtcdSchema.ROLES_BUCKET ->
                     auth.add(bucket, entry);
             case EtcdSchema.ALARM_BUCKET ->
-                    alarms.add(
-                            EtcdRecords.parse(AlarmMember.parser(), entry.key(), "an alarm")
-                                    .getAlarm());
-            case EtcdSchema.MEMBERS_BUCKET -> hasRaftState = true;
-            default -> {} // A restore makes a new cluster, so the old membership does not count.
+                    alarms.add(EtcdRecords.parse(AlarmMember.parser(), entry.key(), "an alarm"));
+            case EtcdSchema.MEMBERS_BUCKET, EtcdSchema.REMOVED_MEMBERS_BUCKET ->
+                    memberIds.add(EtcdRecords.ascii(entry.key()));
+            default -> {}
         }
     }
 
@@ -178,11 +180,12 @@ final class EtcdContents implements AutoCloseable {
             long ttl = Math.clamp(lease.getTTL(), 1, RequestValidator.TTL_MAX);
             granted.add(new Lease(id, granted.size() + 1, ttl, remainingSeconds(lease, ttl)));
         });
-        boolean full = hasAlarm(AlarmType.NOSPACE);
+        boolean full = alarms.stream().anyMatch(alarm -> alarm.getAlarm() == AlarmType.NOSPACE);
         int count = granted.size();
+        Histories own = isJangadaBackup() ? histories : histories.continuedInEtcd(0);
         var header =
                 new StoreSnapshotHeader(
-                        keys.revision(), compactRevision, full, 0, count, count, histories);
+                        keys.revision(), compactRevision, full, 0, count, count, own);
         return new EncodedImage.State(header, auth.state(), granted);
     }
 
@@ -197,7 +200,7 @@ final class EtcdContents implements AutoCloseable {
      * Whether Jangada wrote the file and no etcd has used it: it has no members and no log index.
      */
     boolean isJangadaBackup() {
-        return !hasRaftState;
+        return !hasLogIndex && memberIds.isEmpty();
     }
 
     EtcdKeyIndex keys() {
@@ -213,8 +216,12 @@ final class EtcdContents implements AutoCloseable {
         return leases.containsKey(id);
     }
 
-    boolean hasAlarm(AlarmType type) {
-        return alarms.contains(type);
+    /** etcd blames a member, or ID 0 if it cannot tell which. Any other ID is a standby's fence. */
+    boolean hasFoundCorruption() {
+        return alarms.stream()
+                .filter(alarm -> alarm.getAlarm() == AlarmType.CORRUPT)
+                .map(AlarmMember::getMemberID)
+                .anyMatch(id -> id == 0 || memberIds.contains(Long.toHexString(id)));
     }
 
     /** The CRC32C of the names of all buckets with their keys and values, as etcd computes it. */

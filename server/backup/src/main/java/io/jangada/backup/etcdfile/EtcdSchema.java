@@ -1,7 +1,7 @@
 package io.jangada.backup.etcdfile;
 
 /**
- * The buckets and keys of etcd's database, versions 3.4 to 3.6. Names are ASCII, and numbers are 8
+ * The buckets and keys of etcd's database, versions 3.4 to 3.7. Names are ASCII, and numbers are 8
  * bytes, big-endian.
  */
 public final class EtcdSchema {

@@ -3,7 +3,6 @@ package io.jangada.backup.etcdfile;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 
-import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.backup.RestoreSource;
 import io.jangada.backup.SnapshotStatus;
 import io.jangada.backup.bbolt.BboltReader;
@@ -31,7 +30,7 @@ import java.util.concurrent.FutureTask;
 import java.util.function.LongConsumer;
 
 /**
- * A snapshot of etcd 3.4 to 3.6, or the file {@code member/snap/db} of its data directory, that was
+ * A snapshot of etcd 3.4 to 3.7, or the file {@code member/snap/db} of its data directory, that was
  * read to its end and verified. The values stay in the file, and an index of the keys takes
  * temporary disk space until this is closed.
  */
@@ -144,13 +143,15 @@ public final class EtcdSnapshotFile implements RestoreSource {
     }
 
     /**
-     * Reads only the users and roles of {@code file}, whose hash the caller has checked.
+     * Reads only the users and roles of {@code file}, and checks its hash.
      *
-     * @throws IOException if they are invalid
+     * @throws IOException if either is invalid
      */
     public static AuthStore.State readAuth(Path file) throws IOException {
         EtcdAuthDecoder auth = new EtcdAuthDecoder();
         try (BboltReader reader = BboltReader.open(file)) {
+            requireHash(file, reader, HashCheck.REQUIRED);
+            var _ = digest(reader, HashCheck.REQUIRED);
             reader.scan(
                     EtcdAuthDecoder.BUCKETS::contains,
                     (bucket, entry) -> {
@@ -314,12 +315,12 @@ public final class EtcdSnapshotFile implements RestoreSource {
                             + " missing");
         }
         String version = contents.storageVersion();
-        if (!version.isEmpty() && !version.matches("3\\.[4-6]\\..*")) {
+        if (!version.isEmpty() && !version.matches("3\\.[4-7]\\..*")) {
             warnings.add(
-                    "the file has storage version %s; only the data that etcd 3.6 knows is restored"
+                    "the file has storage version %s; only the data that etcd 3.7 knows is restored"
                             .formatted(version));
         }
-        if (contents.hasAlarm(AlarmType.CORRUPT)) {
+        if (contents.hasFoundCorruption()) {
             warnings.add(
                     "etcd had raised the CORRUPT alarm, which is not carried over: its members held"
                             + " different data, so check that this file is from a sound member");

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 
 /**
  * Maps a snapshot of the store to etcd's buckets. The database names no storage version, cluster
- * version, members or log index: etcd's restore supplies those, so that 3.4 to 3.6 all accept it.
+ * version, members or log index: etcd's restore supplies those, so that 3.4 to 3.7 all accept it.
  */
 public final class EtcdSnapshotWriter {
     /** etcd finds a user's role by binary search, in the order of the names' UTF-8 bytes. */

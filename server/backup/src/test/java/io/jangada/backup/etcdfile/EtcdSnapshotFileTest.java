@@ -16,6 +16,8 @@ import io.jangada.backup.bbolt.BboltFormat;
 import io.jangada.backup.bbolt.DamagedFileException;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.database.CompactedImage;
+import io.jangada.kv.Histories;
+import io.jangada.kv.History;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
@@ -28,6 +30,8 @@ import io.jangada.testing.backup.EtcdFileBuilder;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -166,6 +170,53 @@ final class EtcdSnapshotFileTest {
         assertThat(read(file).warnings()).anyMatch(line -> line.endsWith("a lease; there are 1"));
     }
 
+    private static EtcdFileBuilder afterJump(Histories histories) {
+        return file().record("jangada", "histories", histories.encode())
+                .create(2, 0, "before")
+                .create(1001, 0, "after");
+    }
+
+    private static Histories promotedAt2() {
+        return Histories.NONE.with(new History(7, 0, 9, 2, 1000, History.Cause.PROMOTED, 0));
+    }
+
+    @Test
+    void backupThatEtcdHasUsedKeepsItsGapButLeavesItsHistory() throws IOException {
+        Store store = restore(afterJump(promotedAt2()));
+        assertThat(versions(store)).containsExactly("after@1001", "before@2");
+        assertThat(store.histories().ceiling(3)).isEqualTo(1000);
+        assertThat(store.histories().includes(7)).isFalse();
+        assertThat(store.histories().endsInEtcd()).isTrue();
+        assertThat(promotedAt2().endsInEtcd()).isFalse();
+    }
+
+    @Test
+    void movesACompactionInsideAGapToItsEnd() throws IOException {
+        Store store = restore(afterJump(promotedAt2()).compaction("finishedCompactRev", 500));
+        assertThat(store.compactRevision()).isEqualTo(1000);
+        assertThat(versions(store)).containsExactly("after@1001", "before@2");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "-1, true", "171, true", "65537, false"})
+    void warnsOfCorruptionButNotOfAFence(long memberId, boolean warns) throws IOException {
+        var alarm = AlarmMember.newBuilder().setAlarm(AlarmType.CORRUPT).setMemberID(memberId);
+        EtcdFileBuilder file =
+                file().record("alarm", alarm.build().toByteArray(), new byte[0])
+                        .record("members", "ffffffffffffffff", new byte[0])
+                        .record("members_removed", "ab", new byte[0]);
+        assertThat(read(file).warnings().toString().contains("CORRUPT")).isEqualTo(warns);
+    }
+
+    @Test
+    void readsUsersOnlyFromAFileWithTheRightHash() throws IOException {
+        assertThat(EtcdSnapshotFile.readAuth(SAMPLE)).isEqualTo(read(SAMPLE).state().auth());
+        byte[] bytes = Files.readAllBytes(SAMPLE);
+        bytes[bytes.length - 1] ^= 1;
+        Path damaged = Files.write(folder.resolve("db"), bytes);
+        assertThatThrownBy(() -> EtcdSnapshotFile.readAuth(damaged)).hasMessageContaining("sha256");
+    }
+
     @Test
     void keepsQuotaAlarm() throws IOException {
         AlarmMember alarm = AlarmMember.newBuilder().setAlarm(AlarmType.NOSPACE).build();
@@ -280,9 +331,12 @@ final class EtcdSnapshotFileTest {
     @Test
     void warnsOfNewerStorageVersionAndCorruptMetaPage() throws IOException {
         assertThat(read(SAMPLE).warnings()).isEmpty();
-        byte[] version = "3.7.0".getBytes(StandardCharsets.US_ASCII);
+        byte[] known = "3.7.0".getBytes(StandardCharsets.US_ASCII);
+        assertThat(read(file().record("meta", "storageVersion", known)).warnings())
+                .noneMatch(line -> line.contains("storage version"));
+        byte[] version = "3.8.0".getBytes(StandardCharsets.US_ASCII);
         assertThat(read(file().record("meta", "storageVersion", version)).warnings())
-                .anyMatch(line -> line.contains("storage version 3.7.0"));
+                .anyMatch(line -> line.contains("storage version 3.8.0"));
         byte[] bytes = Files.readAllBytes(SAMPLE);
         bytes[BboltFormat.META_CHECKSUM_OFFSET] ^= 1;
         assertThat(read(Files.write(folder.resolve("db"), bytes)).warnings())

@@ -5,12 +5,14 @@ import io.jangada.backup.RestoreSource;
 import io.jangada.backup.archive.restore.IncompleteException;
 import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.backup.archive.timeline.Timeline;
+import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
 import io.jangada.database.ForkRequest;
 import io.jangada.embedded.internal.host.ClusterRecord;
 import io.jangada.embedded.internal.host.DataDirectory;
 import io.jangada.embedded.internal.offline.Diagnosis;
 import io.jangada.embedded.internal.offline.VerifiedDirectory;
+import io.jangada.kv.Histories;
 import io.jangada.kv.store.Store;
 import io.jangada.node.internal.storage.ReadOnlyDisk;
 import io.jangada.node.storage.Disk;
@@ -281,6 +283,12 @@ final class CopyReader {
                             SnapshotCommand.read(plain, HashCheck.REQUIRED, temporary)) {
                         long clusterId =
                                 backup instanceof BackupFile own ? own.header().clusterId() : 0;
+                        // Several etcds may have continued one backup, each in its own way.
+                        Histories histories =
+                                backup instanceof EtcdSnapshotFile etcd && etcd.isFromEtcd()
+                                        ? backup.histories()
+                                                .continuedInEtcd(backup.sha256().hashCode())
+                                        : backup.histories();
                         found.add(
                                 new Copy(
                                         name,
@@ -289,7 +297,7 @@ final class CopyReader {
                                         "",
                                         new Copy.Contents(
                                                 clusterId,
-                                                backup.histories(),
+                                                histories,
                                                 backup.revision(),
                                                 backup.authRevision(),
                                                 null),

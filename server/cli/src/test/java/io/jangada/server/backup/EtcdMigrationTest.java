@@ -276,7 +276,7 @@ final class EtcdMigrationTest {
                                 .alarm(
                                         AlarmRequest.newBuilder()
                                                 .setAction(AlarmRequest.AlarmAction.ACTIVATE)
-                                                .setMemberID(1)
+                                                .setMemberID(alarm == AlarmType.CORRUPT ? 0 : 1)
                                                 .setAlarm(alarm)
                                                 .build());
             }

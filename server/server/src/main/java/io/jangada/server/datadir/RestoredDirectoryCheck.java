@@ -50,6 +50,9 @@ public final class RestoredDirectoryCheck {
                                     bootstrap.memberId(),
                                     MemberUrl.join(config.advertisePeerUrls())));
         }
+        if (!config.source().endpoints().isEmpty()) {
+            warnings.add("--follow has no effect on a cluster that was restored; remove it");
+        }
         return warnings;
     }
 }

@@ -95,6 +95,9 @@ public record ServerRestore(
         Path absolute = directory.toAbsolutePath();
 
         new EtcdPlaceholders(absolute).write(identity.incarnation());
+        if (backup.histories().all().stream().anyMatch(h -> h.cause() == History.Cause.PROMOTED)) {
+            StandbyMarker.write(absolute); // The members may still have --follow in their settings.
+        }
         MirroredText.of(absolute, DataDirectory.RESTORING).delete();
     }
 
@@ -175,6 +178,9 @@ public record ServerRestore(
         if (clusterVersion > backup.clusterVersion()) {
             // The same file can be restored at a lower version, which is another cluster.
             state += " " + clusterVersion;
+        }
+        if (backup.histories().endsInEtcd()) {
+            state += " etcd"; // Release 0.8.0 restores other histories from the same file.
         }
         byte[] digest = Sha256.newDigest().digest(state.getBytes(StandardCharsets.US_ASCII));
         return HexFormat.of().formatHex(digest, 0, DIGEST_BYTES);

@@ -1,7 +1,5 @@
 package io.jangada.standby.etcd;
 
-import com.google.common.hash.Hashing;
-import com.google.common.io.ByteSource;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
 
@@ -24,7 +22,6 @@ import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -38,8 +35,6 @@ final class SnapshotDownload implements AutoCloseable {
 
     /** The space that a download leaves to the log and the store. */
     static final long RESERVE_BYTES = 256 << 20;
-
-    private static final int HASH_BYTES = 32;
 
     private final Path directory;
     private @Nullable Path file;
@@ -91,15 +86,7 @@ final class SnapshotDownload implements AutoCloseable {
     }
 
     synchronized AuthStore.State readAuth() throws IOException {
-        Path fetched = Objects.requireNonNull(file);
-        ByteSource bytes = MoreFiles.asByteSource(fetched);
-        long end = Math.max(0, bytes.size() - HASH_BYTES);
-        if (!Arrays.equals(
-                bytes.slice(0, end).hash(Hashing.sha256()).asBytes(),
-                bytes.slice(end, HASH_BYTES).read())) {
-            throw new IOException("its snapshot does not match its SHA-256");
-        }
-        return EtcdSnapshotFile.readAuth(fetched);
+        return EtcdSnapshotFile.readAuth(Objects.requireNonNull(file));
     }
 
     /** Verifies the file, and sorts its keys for {@link #next}. */

@@ -64,7 +64,10 @@ final class MetadataSync {
     private CompletableFuture<Void> syncCompaction() {
         return CompactionProbe.compactRevision(link, link.store().compactRevision())
                 .thenCompose(compacted -> {
-                    long revision = Math.min(compacted, link.store().revision());
+                    long revision =
+                            Math.min(
+                                    link.store().histories().ceiling(compacted),
+                                    link.store().revision());
                     return revision > link.store().compactRevision()
                             ? link.propose(new StandbyCommand.CompactTo(revision))
                             : Scope.done();

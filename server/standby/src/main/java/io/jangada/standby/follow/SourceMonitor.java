@@ -127,7 +127,10 @@ final class SourceMonitor {
             return Scope.done();
         }
         requireContinuation(known, ownRevision, position);
-        HistoryAdoption.requireContinuation(own, ownRevision, source.histories());
+        // Only etcd's snapshots show the histories that it has kept from a backup.
+        Histories theirs =
+                source.role() == Role.ETCD && own.endsInEtcd() ? own : source.histories();
+        HistoryAdoption.requireContinuation(own, ownRevision, theirs);
 
         // A fork and a standby make revisions without a log entry for each.
         boolean showsRestoreInLog =
