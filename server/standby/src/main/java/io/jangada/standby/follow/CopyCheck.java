@@ -1,27 +1,33 @@
 package io.jangada.standby.follow;
 
 import io.jangada.database.internal.snapshot.StoreSnapshotReader;
-import io.jangada.kv.Histories;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.Lease;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.KeyText;
+import io.jangada.standby.state.SourceMark;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.function.Supplier;
+import java.util.stream.LongStream;
 
 /**
  * Proves that a snapshot continues the standby's history, before it may replace the store. Every
  * key that the snapshot shows to have existed at the standby's revision must have existed there in
- * that form, and at least one must be shown, unless their histories prove a common origin.
+ * that form. At least one must be shown, unless their histories prove a common origin, or all of
+ * the standby's keys can have ended with their leases.
  */
 final class CopyCheck implements StoreSnapshotReader.Sink {
-    private final Supplier<Store> stores;
+    /** The IDs of etcd's leases count up from the start of its process, in these milliseconds. */
+    private static final long START_MILLIS_MASK = (1L << 40) - 1;
+
+    private final SessionLink link;
     private final long revision;
-    private final long keys;
+    private final long seenMillis;
+    private final boolean isSameTerm;
     private final StoreSnapshotReader reader = new StoreSnapshotReader(this);
 
     /** Whether the snapshot has all keys of {@link #revision}. */
@@ -31,12 +37,15 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
     private @Nullable KeyValue closest;
 
     private long sharedKeys;
-    private boolean hasCommonHistory;
+    private long leases;
+    private long leasesOfNewProcess;
 
-    CopyCheck(Supplier<Store> stores) {
-        this.stores = stores;
-        this.revision = stores.get().revision();
-        this.keys = stores.get().keys();
+    CopyCheck(SessionLink link, SourceMark now) {
+        this.link = link;
+        this.revision = link.store().revision();
+        SourceMark known = link.state().mark();
+        this.seenMillis = Math.max(known.syncedMillis(), link.state().auth().readMillis());
+        this.isSameTerm = now.term() == known.term();
     }
 
     void take(Bytes piece) {
@@ -45,15 +54,20 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
 
     @Override
     public void header(StoreSnapshotHeader header) {
-        Histories own = stores.get().histories();
-        HistoryAdoption.requireContinuation(own, revision, header.histories());
-        hasCommonHistory = own.current() != null;
+        HistoryAdoption.requireContinuation(link.store().histories(), revision, header.histories());
         if (header.revision() < revision) {
             throw StandbyException.failed(
                     "the source's snapshot ends at revision %d, before the standby's %d"
                             .formatted(header.revision(), revision));
         }
         isComplete = header.compactRevision() <= revision;
+    }
+
+    @Override
+    public void lease(Lease lease) {
+        leases++;
+        boolean isNew = ((lease.id() >> 8) & START_MILLIS_MASK) > (seenMillis & START_MILLIS_MASK);
+        leasesOfNewProcess += isNew ? 1 : 0;
     }
 
     @Override
@@ -71,7 +85,7 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
         if (theirs == null || theirs.isTombstone() || theirs.createRevision() > revision) {
             return;
         }
-        KeyValue ours = Versions.read(stores.get(), theirs.key());
+        KeyValue ours = Versions.read(link.store(), theirs.key());
         boolean continues =
                 theirs.modRevision() <= revision
                         ? Versions.areSame(ours, theirs)
@@ -89,10 +103,23 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
     void end() {
         reader.end();
         compareClosest();
-        if (isComplete ? sharedKeys != keys : sharedKeys == 0 && keys > 0 && !hasCommonHistory) {
+        long keys = link.store().keys();
+        if (isComplete ? sharedKeys != keys : sharedKeys == 0 && !needsNoSharedKey(link.store())) {
             throw StandbyException.diverged(
                     "the source's snapshot continues %d of the %d keys that the standby has at revision %d"
                             .formatted(sharedKeys, keys, revision));
         }
+    }
+
+    private boolean needsNoSharedKey(Store store) {
+        if (store.keys() == 0
+                || (store.histories().current() != null && !store.histories().endsInEtcd())) {
+            return true;
+        }
+        // A restart raises the term, unless it is a wipe's.
+        boolean wasWiped = isSameTerm && leases > 0 && leasesOfNewProcess == leases;
+        LongStream leasedKeys =
+                store.leases().stream().mapToLong(lease -> store.leasedKeys(lease.id()).size());
+        return !wasWiped && leasedKeys.sum() == store.keys();
     }
 }

@@ -22,7 +22,7 @@ final class CopyTransfer {
     CopyTransfer(SessionLink link, SourceMonitor monitor) {
         this.link = link;
         this.monitor = monitor;
-        this.check = link.state().hasCopy() ? new CopyCheck(link::store) : null;
+        this.check = link.state().hasCopy() ? new CopyCheck(link, monitor.mark()) : null;
     }
 
     CompletableFuture<Void> run() {

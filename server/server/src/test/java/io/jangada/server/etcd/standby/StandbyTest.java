@@ -270,6 +270,69 @@ final class StandbyTest {
         }
     }
 
+    /** Each row says what etcd does while the standby is down, and whether the standby follows. */
+    @ParameterizedTest
+    @CsvSource({
+        "runs, true, true",
+        "restarts, true, true",
+        "is wiped, true, false",
+        "is wiped, false, false"
+    })
+    void copyWithoutAContinuingKeyReplacesOnlyLeasedKeysOfTheSameSource(
+            String event, boolean isLeased, boolean follows) throws Exception {
+        int port = FreePorts.free();
+        int sourcePeerPort = FreePorts.free();
+        int peerPort = FreePorts.free();
+        String endpoint = "127.0.0.1:" + port;
+        Path data = directory("etcd");
+        EtcdProcess etcd = EtcdProcess.start(data, port, sourcePeerPort);
+        try {
+            long first = register(endpoint, "before", isLeased);
+            try (TestMember standby = launch(peerPort, endpoint)) {
+                awaitRevision(standby, first);
+            }
+            if (!event.equals("runs")) {
+                etcd.stop();
+                etcd =
+                        EtcdProcess.start(
+                                event.equals("restarts") ? data : directory("wiped"),
+                                port,
+                                sourcePeerPort);
+            }
+            register(endpoint, "between", isLeased);
+            long last = register(endpoint, "after", isLeased);
+
+            try (TestMember standby = launch(peerPort, endpoint)) {
+                if (follows) {
+                    awaitRevision(standby, last);
+                } else {
+                    Await.until(() -> status(standby).state() == StandbyStatus.State.STOPPED);
+                    assertThat(status(standby).problem()).contains("continues 0 of the 1 keys");
+                }
+                assertThat(all(standby.channel(), true).getKvsList())
+                        .extracting(kv -> kv.getKey().toStringUtf8())
+                        .containsExactly(follows ? "after" : "before");
+            }
+        } finally {
+            etcd.close();
+        }
+    }
+
+    /** Replaces all keys with one, and compacts. */
+    private static long register(String endpoint, String key, boolean isLeased) {
+        ManagedChannel source = NettyChannelBuilder.forTarget(endpoint).usePlaintext().build();
+        try {
+            delete(source, "a", "z");
+            var grant = LeaseGrantRequest.newBuilder().setTTL(600).build();
+            long lease = isLeased ? LeaseGrpc.newBlockingStub(source).leaseGrant(grant).getID() : 0;
+            long revision = put(source, key, lease);
+            compact(source, revision);
+            return revision;
+        } finally {
+            source.shutdownNow();
+        }
+    }
+
     private TestMember launch(int peerPort, String source) throws StartupException {
         TestMember member = TestMember.launch(folder, List.of(peerPort), 0, "--follow=" + source);
         member.awaitReady();
