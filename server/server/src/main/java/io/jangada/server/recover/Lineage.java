@@ -55,7 +55,7 @@ final class Lineage {
     }
 
     /**
-     * Whether {@code copy} conflicts with a member only because an earlier recovery gave it up, or
+     * Whether {@code copy} conflicts with another only because an earlier recovery gave it up, or
      * because it is another cluster's timeline in a shared target. A copy that was written after
      * that recovery still conflicts.
      */
@@ -63,13 +63,20 @@ final class Lineage {
         return copy.contents() != null
                 && copy.requireContents().lastWriteMillis() != Long.MAX_VALUE
                 && copies.stream()
-                        .filter(other -> other.member() != null && other.contents() != null)
+                        .filter(other -> other.contents() != null && isWitness(other, copy))
                         .anyMatch(member -> conflict(copy, member) && hasLeftBehind(member, copy));
+    }
+
+    /** A member shows which history is in use, and so does the timeline of a later fork. */
+    private static boolean isWitness(Copy other, Copy copy) {
+        return other.member() != null
+                ? other.requireContents().lastWriteMillis() == Long.MAX_VALUE
+                : other.kind() == Copy.Kind.CONTINUOUS_BACKUP && isAncestor(copy, other);
     }
 
     private static boolean hasLeftBehind(Copy member, Copy copy) {
         History current = member.histories().current();
-        if (current == null || member.requireContents().lastWriteMillis() != Long.MAX_VALUE) {
+        if (current == null) {
             return false;
         }
         return switch (copy.histories().relationTo(member.histories())) {

@@ -318,6 +318,16 @@ final class RecoveryAdvisorTest {
     }
 
     @Test
+    void ignoresAnAbandonedTimelineAlsoWithoutAReadableMember() {
+        Histories forked = FIRST.with(new History(2, 1, 2, 5, 1000, Cause.RESTORED, 70));
+        Copy lost = Copy.unread("a", Kind.DIRECTORY, State.UNUSABLE, "");
+        Copy own = timeline(2, forked, 1003, 80);
+        assertAdvice(Way.RESTORE, own, lost, timeline(1, FIRST, 8, 69), own);
+        assertAdvice(Way.UNDECIDED, null, lost, timeline(1, FIRST, 8, 71), own);
+        assertAdvice(Way.UNDECIDED, null, lost, timeline(5, founded(7), 50, 10), own);
+    }
+
+    @Test
     void ignoresAnotherClustersTimelineButNotThatOfAnEarlierFounding() {
         Copy survivor = directory("a", 2, 9);
         assertAdvice(Way.FORCE, survivor, survivor, timeline(5, founded(7), 50, 80));
