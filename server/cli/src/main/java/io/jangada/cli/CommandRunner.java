@@ -211,8 +211,11 @@ public final class CommandRunner {
             case "snapshot" -> {
                 Path file = SnapshotCommands.parseTargetFile(flags, settings);
                 BackupFormat format = SnapshotCommands.parseFormat(flags);
-                new SnapshotCommands(client(), settings, console)
-                        .save(file, format, flags.isEnabled("--local"));
+                var commands = new SnapshotCommands(client(), settings, console);
+                if (flags.isEnabled("--fence")) {
+                    commands.fence();
+                }
+                commands.save(file, format, flags.isEnabled("--local"));
             }
             case "lock", "elect" -> {
                 return new LockCommands(flags, printer).run(command, client());

@@ -11,7 +11,7 @@ import java.util.List;
 /** Defines the subcommands of {@code snapshot} and {@code backup} that need no running cluster. */
 final class BackupToolSpecs {
     private static final String FILE =
-            "The file is one that \"snapshot save\" wrote, from Jangada or from etcd 3.4 to 3.6.";
+            "The file is one that \"snapshot save\" wrote, from Jangada or from etcd 3.4 to 3.7.";
     private static final String TARGET =
             "the directory or s3://BUCKET/PREFIX of --backup-to, or one timeline in it.";
     private static final String KEY_FILE =
@@ -140,8 +140,10 @@ final class BackupToolSpecs {
                 backup.addTool(
                         "export",
                         "<file>",
-                        "Writes one moment as a backup file in the format jangada.",
+                        "Writes one moment as a backup file.",
                         "The file's disk needs room for twice the store.");
+        export.addSelector(
+                "--backup-format", "Set the format (default: jangada).", "<etcd|jangada>");
         addMoment(export, ValueType.SELECTOR);
         for (CommandDefinition command : List.of(list, verify, export)) {
             command.addSelector(

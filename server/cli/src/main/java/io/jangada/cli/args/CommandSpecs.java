@@ -450,6 +450,7 @@ public final class CommandSpecs {
                 "--local",
                 "Save the member's own state even without a quorum. It may lack acknowledged"
                         + " writes.");
+        save.addBoolean("--fence", "First stop the cluster from serving, for a move to etcd.");
         BackupToolSpecs.addToSnapshot(snapshot);
         snapshot.addExamples(
                 NAME + " --endpoints 10.0.0.1:2379 snapshot save backup.db",

@@ -2,6 +2,8 @@ package io.jangada.cli.command;
 
 import io.jangada.api.internal.ByteSize;
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.api.jangadapb.StandbyFenceRequest;
+import io.jangada.api.jangadapb.StandbyGrpc;
 import io.jangada.cli.args.CommandFlags;
 import io.jangada.cli.args.GlobalFlags;
 import io.jangada.cli.text.ByteText;
@@ -10,6 +12,7 @@ import io.jangada.cli.text.CommandException;
 import io.jangada.client.BackupFormat;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
+import io.jangada.client.UnaryCaller;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +44,7 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
     private static final int BLOCK_BYTES = 512;
 
     private static final int BUFFER_BYTES = 1 << 16;
+    private static final long FENCE_ID = 0xe7cd_0001L;
 
     /** Validates the arguments before any request is sent, and returns the target file. */
     public static Path parseTargetFile(CommandFlags flags, GlobalFlags settings) {
@@ -57,16 +61,26 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
     /** Returns the format that the flags ask for, or null to leave the choice to the server. */
     public static @Nullable BackupFormat parseFormat(CommandFlags flags) {
         String name = flags.text("--backup-format", "");
-        for (BackupFormat format : BackupFormat.values()) {
-            if (format.toString().equals(name)) {
-                return format;
-            }
-        }
-        if (!name.isEmpty()) {
-            throw new CommandException(
-                    "--backup-format must be etcd or jangada, was \"" + name + "\"");
-        }
-        return null;
+        return switch (name) {
+            case "" -> null;
+            case "etcd" -> BackupFormat.ETCD;
+            case "jangada" -> BackupFormat.JANGADA;
+            default ->
+                    throw new CommandException(
+                            "--backup-format must be etcd or jangada, was \"" + name + "\"");
+        };
+    }
+
+    /** Stops the cluster's writes. The fixed ID lets the command be repeated. */
+    public void fence() {
+        var request = StandbyFenceRequest.newBuilder().setAction(StandbyFenceRequest.Action.RAISE);
+        // The successor is no valid endpoint, so that a forced promotion connects to nothing.
+        new UnaryCaller(client)
+                .call(
+                        StandbyGrpc.getFenceMethod(),
+                        request.setId(FENCE_ID).setSuccessor("(etcd)").build());
+        console.out(
+                "The cluster is fenced; to undo that, run \"jangada standby promote --force\"\n");
     }
 
     /**

@@ -172,10 +172,14 @@ final class BackupCommand {
 
     private void export(Path file) throws StartupException, IOException {
         RestorePoint point = new RestorePointOptions(arguments).point();
+        String format = arguments.text("--backup-format", "jangada");
+        if (!format.matches("etcd|jangada")) {
+            throw new StartupException("--backup-format must be etcd or jangada, was " + format);
+        }
         Path folder = BackupRestorer.nearestExisting(file.toAbsolutePath().resolveSibling("."));
         try (BackupLocation location = open();
                 ScratchDirectory scratch = ScratchDirectory.in(folder)) {
-            location.export(point, scratch, file);
+            location.export(point, scratch, file, format.equals("etcd"));
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.cli.tool;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.backup.HashingStream;
 import io.jangada.backup.StoreBackupHeader;
 import io.jangada.backup.archive.BackupTargets;
 import io.jangada.backup.archive.restore.Downloads;
@@ -9,8 +10,8 @@ import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.backup.archive.restore.TimelineReport;
 import io.jangada.backup.archive.targets.BackupKeys;
 import io.jangada.backup.archive.targets.BackupTarget;
-import io.jangada.backup.archive.timeline.Moment;
 import io.jangada.backup.archive.timeline.Timeline;
+import io.jangada.backup.etcdfile.EtcdSnapshotWriter;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.embedded.internal.backup.BackupWriter;
@@ -24,6 +25,7 @@ import io.jangada.standby.backup.StandbyReplayer;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -142,15 +144,32 @@ final class BackupLocation implements AutoCloseable {
     }
 
     /** Writes the store of {@code point} as a backup file, and says which moment that is. */
-    void export(RestorePoint point, ScratchDirectory scratch, Path file) throws StartupException {
+    void export(RestorePoint point, ScratchDirectory scratch, Path file, boolean forEtcd)
+            throws StartupException {
         replay(
                 point,
                 scratch,
                 (timeline, store) -> {
-                    BackupWriter.write(header(timeline, store), store.snapshot().reopen(), file);
-                    Moment moment = store.moment();
-                    System.out.println("Replayed " + timeline + " up to " + moment);
+                    if (forEtcd) {
+                        BackupWriter.replace(file, (_, out) -> writeForEtcd(store.snapshot(), out));
+                    } else {
+                        BackupWriter.write(
+                                header(timeline, store), store.snapshot().reopen(), file);
+                    }
+                    System.out.println("Replayed " + timeline + " up to " + store.moment());
                 });
+    }
+
+    private static long writeForEtcd(StoreImage store, OutputStream out) throws IOException {
+        if (!EtcdSnapshotWriter.canHold(store.auth())) {
+            throw new IOException("the name of a user or role is too long for etcd's format");
+        }
+        var database = EtcdSnapshotWriter.database(store.contents(), store.auth(), 0, () -> {});
+        var blobs = new HashingStream(database.iterator(), database.bytes());
+        for (Bytes blob = blobs.next(); blob != null; blob = blobs.next()) {
+            out.write(blob.toArray());
+        }
+        return database.bytes();
     }
 
     /**

@@ -128,7 +128,7 @@ final class RestoreCommand {
         try (BackupLocation backup = new BackupLocation(location, keys.read());
                 ScratchDirectory scratch = createScratch(directory)) {
             Path file = scratch.resolve("continuous-backup.db");
-            backup.export(point, scratch, file);
+            backup.export(point, scratch, file, /* forEtcd= */ false);
             restore.run(file);
         } catch (IOException failed) {
             throw new StartupException("cannot create data directory " + directory, failed);

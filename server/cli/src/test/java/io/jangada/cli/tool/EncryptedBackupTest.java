@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.cli.TestCommands;
 import io.jangada.client.Client;
 import io.jangada.server.support.CommandResult;
@@ -120,6 +121,23 @@ final class EncryptedBackupTest {
         }
         CommandResult result = run(line, "right");
         assertThat(result.exit()).as(result.err()).isZero();
+    }
+
+    @Test
+    void exportsAFileForEtcd() throws IOException {
+        assertThat(run("backup export --from TARGET OUT --backup-format bolt", "right").err())
+                .contains("must be etcd or jangada");
+        CommandResult result = run("backup export --from TARGET OUT --backup-format etcd", "right");
+        assertThat(result.exit()).as(result.err()).isZero();
+        try (EtcdSnapshotFile file =
+                EtcdSnapshotFile.read(
+                        folder.resolve("out"),
+                        EtcdSnapshotFile.HashCheck.REQUIRED,
+                        folder,
+                        _ -> {})) {
+            assertThat(file.keys()).isOne();
+            assertThat(file.revision()).isEqualTo(2);
+        }
     }
 
     @Test

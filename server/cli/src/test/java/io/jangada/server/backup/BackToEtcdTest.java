@@ -21,6 +21,9 @@ import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.SampleData;
 import io.jangada.server.support.ServedState;
 import io.jangada.server.support.TestMember;
+import io.jangada.standby.follow.StandbyStatus;
+import io.jangada.testing.Await;
+import io.jangada.testing.FreePorts;
 import io.jangada.testing.Tools;
 
 import org.junit.jupiter.api.BeforeAll;
@@ -97,6 +100,75 @@ final class BackToEtcdTest {
             assertThat(client.get(get.atRevision(2)).count()).isOne();
             assertThatThrownBy(() -> client.get(get.atRevision(3)))
                     .hasMessageContaining("compacted");
+        }
+    }
+
+    @Test
+    void promotedClusterReturnsToEtcdWhichIsFollowedAgain() throws Exception {
+        Path backup = folder.resolve("jangada.db");
+        long last;
+        try (RealEtcd old = RealEtcd.start(Files.createDirectory(folder.resolve("old")));
+                TestMember member = follow("first", old, putAt(old.channel()))) {
+            run(member, "standby", "promote");
+            last = putAt(member.channel());
+            for (int repetition = 0; repetition < 2; repetition++) {
+                run(member, "snapshot", "save", "--fence", "--backup-format=etcd", "" + backup);
+            }
+            assertThatThrownBy(() -> putAt(member.channel())).hasMessageContaining("is fenced");
+            run(member, "standby", "promote", "--force");
+            assertThat(putAt(member.channel())).isGreaterThan(last);
+        }
+        try (RealEtcd etcd = restoreInEtcd(backup)) {
+            assertThat(putAt(etcd.channel())).isEqualTo(last + 1);
+            try (TestMember second = follow("second", etcd, last + 1);
+                    Client client = second.client().build()) {
+                assertThat(client.get(Operation.Get.of(Range.key("k")).atRevision(2)).count())
+                        .isOne();
+                SampleData.compact(etcd.channel(), last - 100); // The promotion has skipped it.
+                run(second, "standby", "promote");
+                assertThat(second.replica().store().compactRevision()).isEqualTo(last - 1);
+                assertThat(putAt(second.channel())).isGreaterThan(last + 1);
+            }
+        }
+        restoreInJangada(backup, "restored");
+        try (TestMember member = start("restored", "--follow=127.0.0.1:" + FreePorts.free())) {
+            assertThat(putAt(member.channel())).isGreaterThan(last);
+        }
+    }
+
+    private TestMember follow(String directory, RealEtcd source, long revision) throws Exception {
+        TestMember member = start(directory, "--follow=" + source.endpoint());
+        Await.until(() -> {
+            StandbyStatus status = member.replica().standby().follower().status();
+            return status.state() == StandbyStatus.State.FOLLOWING && status.revision() == revision;
+        });
+        return member;
+    }
+
+    private static void run(TestMember member, String... words) {
+        List<String> arguments = new ArrayList<>(List.of(words));
+        arguments.add("--endpoints=" + member.channel().authority());
+        CommandResult result = TestCommands.run(arguments.toArray(String[]::new));
+        assertThat(result.exit()).as(result.err()).isZero();
+    }
+
+    @Test
+    void recoverDoesNotTakeEtcdsWritesForTheClustersOwn() throws Exception {
+        Path backup;
+        try (TestMember member = start("jangada")) {
+            putAt(member.channel());
+            backup = save(member);
+            putAt(member.channel());
+        }
+        try (RealEtcd etcd = restoreInEtcd(backup)) {
+            SampleData.put(etcd.channel(), "other", 1);
+            Path earlier = save(etcd.channel());
+            SampleData.put(etcd.channel(), "other", 1);
+            Path later = save(etcd.channel());
+            for (Path rival : List.of(folder.resolve("jangada"), earlier)) {
+                assertThat(TestCommands.run("recover", "" + rival, "" + later).out())
+                        .contains("Advice: none", "are not known to share one history");
+            }
         }
     }
 

@@ -30,7 +30,7 @@ final class KnownFlags {
     /** Any value is an error. */
     static final String WAL_DIR = "wal-dir";
 
-    /** The flags of etcd 3.4 to 3.6 that are accepted with a warning and have no effect. */
+    /** The flags of etcd 3.4 to 3.7 that are accepted with a warning and have no effect. */
     static final List<IgnoredGroup> IGNORED_GROUPS =
             List.of(
                     new IgnoredGroup("Pre-vote is always enabled.", names(), names("pre-vote")),

@@ -119,7 +119,7 @@ final class ConfigurationPageTest {
     private static String ignoredFlags() {
         StringBuilder text = new StringBuilder("\n### Ignored flags\n\n");
         text.append(
-                "These flags of etcd 3.4 to 3.6 are accepted with a warning and have no"
+                "These flags of etcd 3.4 to 3.7 are accepted with a warning and have no"
                         + " effect.\n\n");
         text.append("| flags | reason |\n|---|---|\n");
         for (KnownFlags.IgnoredGroup group : KnownFlags.IGNORED_GROUPS) {
