@@ -8,8 +8,8 @@ import io.jangada.standby.state.Fence;
 import io.jangada.standby.state.StandbyCommand;
 import io.jangada.standby.state.StandbyState;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -24,7 +24,7 @@ public final class Demotion {
     private final TaskLoop loop;
 
     /** Owned by the loop's thread. */
-    private final Map<SessionLink, CompletableFuture<?>> running = new LinkedHashMap<>();
+    private final List<CompletableFuture<?>> running = new ArrayList<>();
 
     Demotion(FollowContext context, TaskLoop loop) {
         this.context = context;
@@ -95,37 +95,21 @@ public final class Demotion {
     }
 
     private <T> CompletableFuture<T> run(Function<SessionLink, CompletableFuture<T>> work) {
-        CompletableFuture<T> result = new CompletableFuture<>();
-        loop.execute(() -> {
-            SessionLink link = new SessionLink(context, loop);
-            running.put(link, result);
-            CompletableFuture<?> _ =
-                    Scope.done()
-                            .thenCompose(_ -> {
-                                // It has no users yet, so any caller could have its password sent
-                                // anywhere.
-                                if (isNewStandby()) {
-                                    throw StandbyException.refused(
-                                            "this standby has no copy of its source yet; to change"
-                                                    + " the source, correct --follow");
-                                }
-                                if (running.size() > REQUESTS_MAX) {
-                                    throw StandbyException.failed(
-                                            "too many such requests are in progress");
-                                }
-                                return work.apply(link);
-                            })
-                            .whenComplete((value, thrown) -> {
-                                running.remove(link);
-                                link.close();
-                                boolean _ =
-                                        thrown == null
-                                                ? result.complete(value)
-                                                : result.completeExceptionally(
-                                                        StandbyException.of(thrown));
-                            });
+        return loop.call(() -> {
+            // It has no users yet, so any caller could have its password sent anywhere.
+            if (isNewStandby()) {
+                throw StandbyException.refused(
+                        "this standby has no copy of its source yet; to change the source, correct"
+                                + " --follow");
+            }
+            running.removeIf(CompletableFuture::isDone);
+            if (running.size() >= REQUESTS_MAX) {
+                throw StandbyException.failed("too many such requests are in progress");
+            }
+            CompletableFuture<T> result = new SessionLink(context, loop).serve(work);
+            running.add(result);
+            return result;
         });
-        return result;
     }
 
     private boolean isNewStandby() {
@@ -133,13 +117,5 @@ public final class Demotion {
         return state.isStandby()
                 ? !state.hasData()
                 : !context.source().configured().isEmpty() && context.machine().isUnused();
-    }
-
-    void close() {
-        running.forEach((link, result) -> {
-            link.close();
-            result.completeExceptionally(StandbyException.failed("this member is stopping"));
-        });
-        running.clear();
     }
 }

@@ -133,16 +133,11 @@ final class LeaseSync {
 
     private List<LeaseTtl> changes(List<Lease> held, List<Long> listed, List<LeaseTtl> found) {
         List<LeaseTtl> changes = new ArrayList<>(found);
-        changes.removeIf(this::isHeld);
+        changes.removeIf(lease -> lease.ttl() == link.heldTtl(lease.id()));
         held.stream()
                 .filter(lease -> Collections.binarySearch(listed, lease.id()) < 0)
                 .forEach(lease -> changes.add(new LeaseTtl(lease.id(), 0)));
         return changes;
-    }
-
-    private boolean isHeld(LeaseTtl found) {
-        Lease lease = link.store().lease(found.id());
-        return found.ttl() == (lease == null ? 0 : lease.ttl());
     }
 
     private CompletableFuture<Void> propose(List<LeaseTtl> changes) {

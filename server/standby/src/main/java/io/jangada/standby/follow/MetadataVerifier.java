@@ -13,10 +13,11 @@ import io.jangada.standby.state.StandbyCommand.LeaseTtl;
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,27 +33,25 @@ final class MetadataVerifier {
 
     private final SessionLink link;
 
-    /** The source's TTLs of the leases that have differed so far; 0 for one that it lacks. */
-    private final SortedMap<Long, Long> leaseSuspects = new TreeMap<>();
+    /** The leases that have differed so far, as the source has them. */
+    private final SortedSet<LeaseTtl> leaseSuspects =
+            new TreeSet<>(Comparator.comparingLong(LeaseTtl::id));
 
     /** What has differed so far of the users and roles, by the names of {@link #itemsOf}. */
     private final SortedSet<String> authSuspects = new TreeSet<>();
 
-    private Map<String, Object> sourceItems = Map.of();
+    private AuthStore.State sourceAuth = AuthStore.State.INITIAL;
     private AuthVersion version = new AuthVersion("", false);
-    private boolean wasEnabled;
     private boolean hasAuthChanged;
     private @Nullable AuthStamp stamp;
     private long leases;
-    private long users;
-    private long roles;
 
     MetadataVerifier(SessionLink link) {
         this.link = link;
     }
 
-    /** Yields the first difference, or an empty text. */
-    CompletableFuture<String> run() {
+    /** Completes the verification of that many equal keys. */
+    CompletableFuture<Verification> run(long revision, long keys) {
         long startNanos = link.context.clock().now();
         return readAuth()
                 .thenCompose(_ -> readLeases())
@@ -64,11 +63,12 @@ final class MetadataVerifier {
                             nowNanos + PATIENCE.toNanos() + 2 * (nowNanos - startNanos);
                     return Scope.repeat(() -> recheck(position.revision(), deadlineNanos));
                 })
-                .thenApply(_ -> firstDifference());
-    }
-
-    Verification result(long revision, long keys, String difference) {
-        return new Verification(revision, keys, difference, leases, users, roles);
+                .thenApply(_ -> {
+                    int users = sourceAuth.users().size();
+                    int roles = sourceAuth.permissions().size();
+                    return new Verification(
+                            revision, keys, firstDifference(), leases, users, roles);
+                });
     }
 
     private AuthStore.State ownAuth() {
@@ -86,11 +86,8 @@ final class MetadataVerifier {
                             : link.ask(SourceConnection::readAuth);
                 })
                 .thenAccept(theirs -> {
-                    wasEnabled = theirs.enabled();
-                    users = theirs.users().size();
-                    roles = theirs.permissions().size();
-                    sourceItems = itemsOf(theirs);
-                    authSuspects.addAll(sourceItems.keySet());
+                    sourceAuth = theirs;
+                    authSuspects.addAll(itemsOf(theirs).keySet());
                     authSuspects.addAll(itemsOf(ownAuth()).keySet());
                 });
     }
@@ -112,26 +109,23 @@ final class MetadataVerifier {
     }
 
     private CompletableFuture<Void> readLeases() {
-        link.store().leases().forEach(lease -> leaseSuspects.put(lease.id(), 0L));
+        List<Lease> held = link.store().leases();
         return link.ask(SourceConnection::position)
                 .thenCompose(_ -> link.ask(SourceConnection::leases))
                 .thenCompose(listed -> LeaseSync.ttlsOf(link, listed))
                 .thenAccept(found -> {
-                    found.forEach(lease -> leaseSuspects.put(lease.id(), lease.ttl()));
+                    leaseSuspects.addAll(found);
+                    held.forEach(lease -> leaseSuspects.add(new LeaseTtl(lease.id(), 0)));
                     leases = found.stream().filter(lease -> lease.ttl() > 0).count();
                 });
-    }
-
-    private long ownTtl(long id) {
-        Lease lease = link.store().lease(id);
-        return lease == null ? 0 : lease.ttl();
     }
 
     /** Yields whether to wait longer for the standby. */
     private CompletableFuture<Boolean> recheck(long revision, long deadlineNanos) {
         Map<String, Object> own = itemsOf(ownAuth());
-        authSuspects.removeIf(name -> Objects.equals(own.get(name), sourceItems.get(name)));
-        leaseSuspects.entrySet().removeIf(lease -> ownTtl(lease.getKey()) == lease.getValue());
+        Map<String, Object> theirs = itemsOf(sourceAuth);
+        authSuspects.removeIf(name -> Objects.equals(own.get(name), theirs.get(name)));
+        leaseSuspects.removeIf(lease -> link.heldTtl(lease.id()) == lease.ttl());
         if (authSuspects.isEmpty() && leaseSuspects.isEmpty()) {
             return CompletableFuture.completedFuture(false);
         }
@@ -151,14 +145,8 @@ final class MetadataVerifier {
     }
 
     private CompletableFuture<Void> excuseChangedLeases() {
-        return LeaseSync.ttlsOf(link, leaseSuspects.keySet())
-                .thenAccept(found -> {
-                    for (LeaseTtl lease : found) {
-                        if (!Objects.equals(leaseSuspects.get(lease.id()), lease.ttl())) {
-                            leaseSuspects.remove(lease.id());
-                        }
-                    }
-                });
+        return LeaseSync.ttlsOf(link, leaseSuspects.stream().map(LeaseTtl::id).toList())
+                .thenAccept(found -> leaseSuspects.retainAll(Set.copyOf(found)));
     }
 
     /** If both sides have moved on, the standby has skipped the users that were read here. */
@@ -166,7 +154,7 @@ final class MetadataVerifier {
         if (authSuspects.isEmpty()) {
             return Scope.done();
         }
-        return link.ask(source -> source.authVersion(wasEnabled))
+        return link.ask(source -> source.authVersion(sourceAuth.enabled()))
                 .thenAccept(now -> {
                     hasAuthChanged |= !now.equals(version);
                     if (hasAuthChanged && !link.state().auth().equals(stamp)) {
@@ -177,18 +165,17 @@ final class MetadataVerifier {
 
     private String firstDifference() {
         if (!leaseSuspects.isEmpty()) {
-            var first = leaseSuspects.firstEntry();
-            return describe(new LeaseTtl(first.getKey(), first.getValue()));
+            return describe(leaseSuspects.getFirst());
         }
         if (authSuspects.isEmpty()) {
             return "";
         }
         String name = authSuspects.getFirst();
-        return describe(name, itemsOf(ownAuth()).get(name), sourceItems.get(name));
+        return describe(name, itemsOf(ownAuth()).get(name), itemsOf(sourceAuth).get(name));
     }
 
     private String describe(LeaseTtl theirs) {
-        long own = ownTtl(theirs.id());
+        long own = link.heldTtl(theirs.id());
         return own == 0 || theirs.ttl() == 0
                 ? "lease %x is only in the %s"
                         .formatted(theirs.id(), own == 0 ? "source" : "standby")

@@ -1,5 +1,6 @@
 package io.jangada.standby.follow;
 
+import io.jangada.kv.Lease;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
 import io.jangada.kv.store.Store;
@@ -43,6 +44,12 @@ final class SessionLink {
 
     Store store() {
         return context.machine().store();
+    }
+
+    /** The TTL of a lease in the store, or 0 if it has no such lease. */
+    long heldTtl(long id) {
+        Lease lease = store().lease(id);
+        return lease == null ? 0 : lease.ttl();
     }
 
     SourceConnection connection() {
@@ -106,6 +113,13 @@ final class SessionLink {
         int end = Math.min(bytes.size(), context.pieceBytes());
         return propose(new StandbyCommand.Stage(isCopy, bytes.slice(0, end)))
                 .thenCompose(_ -> stage(isCopy, bytes.slice(end, bytes.size()), keptMax));
+    }
+
+    /** Runs a request that has this link to itself. Completing the future closes the link. */
+    <T> CompletableFuture<T> serve(Function<SessionLink, CompletableFuture<T>> request) {
+        CompletableFuture<T> result = Scope.done().thenCompose(_ -> request.apply(this));
+        CompletableFuture<?> _ = result.whenComplete((_, _) -> close());
+        return result;
     }
 
     /** Ends the session if {@code activity} fails. */

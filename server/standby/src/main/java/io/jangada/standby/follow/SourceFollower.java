@@ -437,7 +437,6 @@ public final class SourceFollower implements Agent, AutoCloseable {
         term = 0;
         endLeadership(StandbyException.failed("this member is stopping"));
         oldSource.update(StandbyState.NONE);
-        demotion.close();
-        verifier.close();
+        loop.failRequests(StandbyException.failed("this member is stopping"));
     }
 }

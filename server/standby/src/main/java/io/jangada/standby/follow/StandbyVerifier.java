@@ -12,6 +12,7 @@ import io.jangada.standby.state.StandbyState;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -25,7 +26,7 @@ final class StandbyVerifier {
 
     private final FollowContext context;
     private final TaskLoop loop;
-    private @Nullable Run running;
+    private @Nullable CompletableFuture<Verification> running;
 
     StandbyVerifier(FollowContext context, TaskLoop loop) {
         this.context = context;
@@ -48,61 +49,41 @@ final class StandbyVerifier {
         if (context.endpoints().isEmpty()) {
             throw StandbyException.refused("this member " + FollowContext.NO_SOURCE);
         }
-        if (running == null) {
+        if (running == null || running.isDone()) {
             Run run = new Run();
-            running = run;
-            return run.start();
+            running = run.link.serve(_ -> run.compareAll());
+            CompletableFuture<?> _ = running.whenComplete((_, _) -> run.pin.close());
         }
-        return running.result;
-    }
-
-    void close() {
-        if (running != null) {
-            running.end(StandbyException.failed("this member is stopping"));
-        }
+        return running;
     }
 
     private final class Run {
-        private final CompletableFuture<Verification> result = new CompletableFuture<>();
         private final SessionLink link = new SessionLink(context, loop);
         private final Pin pin = link.store().pin();
-        private final MetadataVerifier metadata = new MetadataVerifier(link);
         private Key from = KeyRange.ALL.key();
         private long equalKeys;
         private String difference = "";
 
-        CompletableFuture<Verification> start() {
-            CompletableFuture<?> _ =
-                    Scope.done()
-                            .thenCompose(_ -> link.ask(SourceConnection::position))
-                            .thenCompose(position -> {
-                                if (position.revision() >= pin.revision()) {
-                                    return Scope.repeat(this::comparePage)
-                                            .thenCompose(_ -> compareMetadata());
-                                }
-                                difference =
-                                        "the source is only at revision " + position.revision();
-                                return Scope.done();
-                            })
-                            .whenComplete((_, thrown) -> end(thrown));
-            return result;
-        }
-
-        private void end(@Nullable Throwable thrown) {
-            running = null;
-            link.close();
-            pin.close();
-            if (thrown == null) {
-                result.complete(metadata.result(pin.revision(), equalKeys, difference));
-            } else {
-                result.completeExceptionally(thrown);
-            }
-        }
-
-        private CompletableFuture<Void> compareMetadata() {
-            return difference.isEmpty()
-                    ? metadata.run().thenAccept(found -> difference = found)
-                    : Scope.done();
+        CompletableFuture<Verification> compareAll() {
+            return link.ask(SourceConnection::position)
+                    .thenCompose(position -> {
+                        if (position.revision() >= pin.revision()) {
+                            return Scope.repeat(this::comparePage);
+                        }
+                        difference = "the source is only at revision " + position.revision();
+                        return Scope.done();
+                    })
+                    .thenCompose(_ ->
+                            difference.isEmpty()
+                                    ? new MetadataVerifier(link).run(pin.revision(), equalKeys)
+                                    : CompletableFuture.completedFuture(
+                                            new Verification(
+                                                    pin.revision(),
+                                                    equalKeys,
+                                                    difference,
+                                                    0,
+                                                    0,
+                                                    0)));
         }
 
         private CompletableFuture<Boolean> comparePage() {
@@ -118,18 +99,14 @@ final class StandbyVerifier {
         }
 
         private void compare(List<KeyValue> ours, List<KeyValue> theirs) {
-            int common = Math.min(ours.size(), theirs.size());
-            int at = 0;
-            while (at < common && ours.get(at).equals(theirs.get(at))) {
-                at++;
-            }
-            equalKeys += at;
-            if (at < common) {
-                difference = describe(ours.get(at), theirs.get(at));
-            } else if (at < ours.size()) {
-                difference = onlyIn("standby", ours.get(at));
-            } else if (at < theirs.size()) {
+            int at = Arrays.mismatch(ours.toArray(), theirs.toArray());
+            equalKeys += at < 0 ? ours.size() : at;
+            if (at == ours.size()) {
                 difference = onlyIn("source", theirs.get(at));
+            } else if (at == theirs.size()) {
+                difference = onlyIn("standby", ours.get(at));
+            } else if (at >= 0) {
+                difference = describe(ours.get(at), theirs.get(at));
             }
         }
     }
