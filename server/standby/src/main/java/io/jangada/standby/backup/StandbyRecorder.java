@@ -7,7 +7,6 @@ import io.jangada.kv.Histories;
 import io.jangada.kv.History;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
-import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.store.Store;
 import io.jangada.raft.Bytes;
 import io.jangada.standby.state.StandbyMachine;
@@ -42,16 +41,6 @@ public final class StandbyRecorder {
     public StandbyRecorder(DurableDatabase database) {
         this.machine = new StandbyMachine(database);
         this.database = database;
-    }
-
-    /**
-     * Whether a standby holds nothing yet. A former primary has data without a copy. Any thread.
-     */
-    public static boolean isEmpty(StandbyMachine standby) {
-        return !standby.state().hasCopy()
-                && standby.store().revision() == 1
-                && standby.store().leaseGrants() == 0
-                && standby.auth().equals(AuthStore.State.INITIAL);
     }
 
     public void beforeCommand() {

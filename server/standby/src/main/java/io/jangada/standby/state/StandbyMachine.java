@@ -63,7 +63,12 @@ public final class StandbyMachine {
 
     /** Whether the cluster may become a standby: it was never one, and was never written to. */
     public boolean isUnused() {
-        return state().equals(StandbyState.NONE)
+        return state().equals(StandbyState.NONE) && isEmpty();
+    }
+
+    /** Whether the cluster holds nothing yet. A former primary has data without a copy. */
+    public boolean isEmpty() {
+        return !state().hasCopy()
                 && store().revision() == 1
                 && store().leaseGrants() == 0
                 && auth().equals(AuthStore.State.INITIAL);

@@ -1,5 +1,7 @@
 package io.jangada.standby.state;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * All that a standby replicates besides its store and the pieces of a transfer. Its components and
  * theirs are a stored {@linkplain RecordCodec format}.
@@ -88,12 +90,8 @@ public record StandbyState(
     }
 
     StandbyState claimed(long newToken, String newSource) {
-        return with(
-                phase == Phase.NONE ? Phase.FOLLOWING : phase,
-                newToken,
-                newSource,
-                hasCopy,
-                stopReason);
+        Phase next = phase == Phase.NONE ? Phase.FOLLOWING : phase;
+        return with(next, newToken, newSource, hasCopy, stopReason, null);
     }
 
     /** Keeps nothing of the previous source, but for the counter of the fences. */
@@ -115,6 +113,28 @@ public record StandbyState(
 
     /** Replaces the component that has the type of {@code part}. */
     StandbyState with(Part part) {
+        return with(phase, token, source, hasCopy, stopReason, part);
+    }
+
+    StandbyState withCopy() {
+        return with(phase, token, source, true, stopReason, null);
+    }
+
+    StandbyState stopped(String reason) {
+        return with(Phase.STOPPED, token, source, hasCopy, reason, null);
+    }
+
+    StandbyState promoted(Promotion how) {
+        return with(Phase.PROMOTED, token, source, hasCopy, stopReason, how).with(Fence.NONE);
+    }
+
+    private StandbyState with(
+            Phase phase,
+            long token,
+            String source,
+            boolean hasCopy,
+            String stopReason,
+            @Nullable Part part) {
         return new StandbyState(
                 phase,
                 token,
@@ -128,34 +148,5 @@ public record StandbyState(
                 part instanceof Route next ? next : route,
                 part instanceof Attempt next ? next : attempt,
                 part instanceof Fence next ? next : fence);
-    }
-
-    StandbyState withCopy() {
-        return with(phase, token, source, true, stopReason);
-    }
-
-    StandbyState stopped(String reason) {
-        return with(Phase.STOPPED, token, source, hasCopy, reason);
-    }
-
-    StandbyState promoted(Promotion how) {
-        return with(Phase.PROMOTED, token, source, hasCopy, stopReason).with(how).with(Fence.NONE);
-    }
-
-    private StandbyState with(
-            Phase phase, long token, String source, boolean hasCopy, String stopReason) {
-        return new StandbyState(
-                phase,
-                token,
-                source,
-                hasCopy,
-                mark,
-                auth,
-                transfer,
-                stopReason,
-                promotion,
-                route,
-                attempt,
-                fence);
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.server.etcd.state;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.jangada.standby.backup.StandbyRecorder;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.state.Fence;
@@ -70,7 +69,7 @@ public final class StandbyGate {
     }
 
     boolean isEmpty() {
-        return StandbyRecorder.isEmpty(machine);
+        return machine.isEmpty();
     }
 
     /**
