@@ -25,8 +25,17 @@ public record Fork(
          * To 100,000 for each second since 2020; like {@link #MICROSECONDS} in a store that has
          * passed {@link #SHORT_REVISION_MAX}. It needs cluster version 5.
          */
-        SHORT
+        SHORT,
+        /**
+         * By {@link #GAP_REVISIONS}, for a parent that has stopped its writes. It is like {@link
+         * #SHORT} in a store that has jumped by the clock, because a sibling's jump passes that
+         * store only while it keeps behind the clock. It needs cluster version 5.
+         */
+        GAP
     }
+
+    /** Room for what a parent still writes when its fence is lifted by mistake. */
+    public static final long GAP_REVISIONS = 1_000_000;
 
     /** Lua prints 14 digits of a number. */
     public static final long SHORT_REVISION_MAX = 99_999_999_999_999L;
@@ -71,7 +80,10 @@ public record Fork(
         if (!jumps()) {
             return current;
         }
-        if (jump == Jump.SHORT && current <= SHORT_REVISION_MAX) {
+        if (jump == Jump.GAP && current < SHORT_REVISION_MIN) {
+            return current + GAP_REVISIONS;
+        }
+        if (jump != Jump.MICROSECONDS && current <= SHORT_REVISION_MAX) {
             return firstShortRevision(current, current - histories.lastJump());
         }
         long clock = (timeMillis - EPOCH_MILLIS) * 1000;

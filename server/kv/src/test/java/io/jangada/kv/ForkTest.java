@@ -236,6 +236,19 @@ class ForkTest {
     }
 
     @Test
+    void gapKeepsRevisionsSmallUntilTheStoreHasJumpedByTheClock() {
+        assertThat(apply(store, new Fork(1, 1, Cause.PROMOTED, NOW, Jump.GAP, 0)))
+                .isEqualTo(1_000_004);
+        assertThat(read(store, 5)).isEqualTo(Refusal.COMPACTED);
+        assertThat(apply(store, new Fork(2, 2, Cause.PROMOTED, NOW, Jump.GAP, 0)))
+                .isEqualTo(2_000_004);
+
+        long jumped = fork(store, 3, NOW);
+        assertThat(apply(store, new Fork(4, 4, Cause.PROMOTED, NOW + 1_000, Jump.GAP, 0)))
+                .isEqualTo(jumped + 100_000);
+    }
+
+    @Test
     void clockBehindTheParentStillJumps() {
         long first = fork(store, 1, NOW);
 

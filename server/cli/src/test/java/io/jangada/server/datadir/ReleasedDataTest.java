@@ -197,7 +197,9 @@ final class ReleasedDataTest {
     void opensAndPromotesTheStandby() throws Exception {
         Fixtures.unpack("server-0.7.0.tar.gz", folder);
 
-        assertComplete(promoteStandby(31), JUMPED);
+        try (TestMember member = start(promoteStandby(31))) {
+            assertThat(assertCommonContent(member)).isEqualTo(31 + 1_000_001);
+        }
     }
 
     @Test
@@ -271,6 +273,7 @@ final class ReleasedDataTest {
                     () ->
                             standby.replica().standby().follower().status().state()
                                     == StandbyStatus.State.FOLLOWING);
+            standby.awaitLatestClusterVersion();
             assertThat(promote(standby).getRevision()).isEqualTo(revision);
         }
         return data;

@@ -5,10 +5,10 @@ import com.google.common.net.InetAddresses;
 import io.jangada.standby.etcd.SourceSettings.Endpoint;
 
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Chooses the endpoint of each connection. Those that the operator gave take turns. The source's
@@ -23,16 +23,17 @@ final class EndpointRotation {
 
     synchronized Endpoint next(List<Endpoint> given, List<String> members) {
         silent.retainAll(given);
-        List<Endpoint> candidates = new ArrayList<>(given);
-        if (silent.containsAll(given)) {
-            members.stream()
-                    .map(url -> Endpoint.parse(url, false))
-                    .filter(member -> !given.contains(member) && isUsable(member, given))
-                    .forEach(candidates::add);
-        }
+        List<Endpoint> candidates = silent.containsAll(given) ? withMembers(given, members) : given;
         Endpoint chosen = candidates.get(Math.floorMod(turn++, candidates.size()));
         silent.add(chosen);
         return chosen;
+    }
+
+    static List<Endpoint> withMembers(List<Endpoint> given, List<String> members) {
+        Stream<Endpoint> advertised = members.stream().map(url -> Endpoint.parse(url, false));
+        return Stream.concat(given.stream(), advertised.filter(member -> isUsable(member, given)))
+                .distinct()
+                .toList();
     }
 
     synchronized void onResponse(Endpoint endpoint) {

@@ -62,12 +62,16 @@ final class EtcdConnection implements SourceConnection {
     /**
      * @param onServed runs after each linearizable read
      */
-    EtcdConnection(SourceChannel channel, Path scratchDirectory, Runnable onServed) {
+    EtcdConnection(
+            SourceChannel channel,
+            Path scratchDirectory,
+            Runnable onServed,
+            EtcdSource.Members members) {
         this.onServed = onServed;
         this.channel = channel;
         this.scratchDirectory = scratchDirectory;
         this.authVersions = new AuthVersions(channel);
-        this.control = new EtcdControl(this, channel);
+        this.control = new EtcdControl(this, channel, members);
     }
 
     <T> CompletableFuture<T> start(Call<T> call) {

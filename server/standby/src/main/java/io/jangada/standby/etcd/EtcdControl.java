@@ -11,7 +11,10 @@ import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.api.etcdserverpb.ClusterGrpc;
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
+import io.jangada.api.etcdserverpb.Member;
 import io.jangada.api.etcdserverpb.MemberListRequest;
 import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
@@ -20,16 +23,23 @@ import io.jangada.api.internal.StatusVersions;
 import io.jangada.api.jangadapb.StandbyFenceRequest;
 import io.jangada.api.jangadapb.StandbyGrpc;
 import io.jangada.api.jangadapb.StandbyProbeRequest;
+import io.jangada.api.jangadapb.StandbyPromoteRequest;
 import io.jangada.api.jangadapb.StandbyRejoinRequest;
 import io.jangada.api.jangadapb.StandbyStatusRequest;
 import io.jangada.kv.Histories;
 import io.jangada.node.ClusterVersion;
+import io.jangada.standby.etcd.SourceSettings.Endpoint;
 import io.jangada.standby.source.SourceControl;
 import io.jangada.standby.source.StandbyException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.module.ModuleDescriptor.Version;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
@@ -39,11 +49,20 @@ import java.util.stream.Stream;
  * a member's, so that lifting it clears no real alarm.
  */
 final class EtcdControl implements SourceControl {
+    /** Under any alarm, an older etcd authorizes no administrative call. */
+    private static final Version FIRST_SAFE_VERSION = Version.parse("3.5.36");
+
+    /** Long enough that a promotion asks the members only before the writes begin to wait. */
+    private static final Duration SAFE_FOR = Duration.ofMinutes(1);
+
+    private final EtcdSource.Members others;
+    private volatile long safeUntilNanos = System.nanoTime();
     private final EtcdConnection connection;
     private final SourceChannel channel;
     private volatile @Nullable StatusVersions versions;
 
-    EtcdControl(EtcdConnection connection, SourceChannel channel) {
+    EtcdControl(EtcdConnection connection, SourceChannel channel, EtcdSource.Members others) {
+        this.others = others;
         this.connection = connection;
         this.channel = channel;
     }
@@ -94,20 +113,23 @@ final class EtcdControl implements SourceControl {
 
     @Override
     public CompletableFuture<List<String>> clientUrls() {
-        return connection.start(() ->
-                channel
-                        .call(
-                                ClusterGrpc.getMemberListMethod(),
-                                MemberListRequest.getDefaultInstance())
-                        .getMembersList()
-                        .stream()
-                        .filter(member -> !member.getIsLearner())
-                        .flatMap(member -> member.getClientURLsList().stream())
-                        .flatMap(EtcdControl::normalizeIfTcp)
-                        .distinct()
-                        .sorted()
-                        .limit(SourceSettings.ENDPOINTS_MAX)
-                        .toList());
+        return connection.start(
+                () -> clientUrls(members().stream().filter(member -> !member.getIsLearner())));
+    }
+
+    private List<Member> members() throws StatusException {
+        return channel.call(
+                        ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+                .getMembersList();
+    }
+
+    private static List<String> clientUrls(Stream<Member> members) {
+        return members.flatMap(member -> member.getClientURLsList().stream())
+                .flatMap(EtcdControl::normalizeIfTcp)
+                .distinct()
+                .sorted()
+                .limit(SourceSettings.ENDPOINTS_MAX)
+                .toList();
     }
 
     private static Stream<String> normalizeIfTcp(String url) {
@@ -143,6 +165,67 @@ final class EtcdControl implements SourceControl {
                 long _ = fence(StandbyFenceRequest.Action.RAISE, id, successor);
             }
         });
+    }
+
+    @Override
+    public CompletableFuture<String> findUnsafeMember() {
+        return connection.start(() -> {
+            StatusResponse status = status();
+            // The storage version, which etcd has from 3.6 on, is that of its oldest member.
+            if (!isEtcd()
+                    || isSafe(status.getStorageVersion())
+                    || System.nanoTime() - safeUntilNanos < 0) {
+                return "";
+            }
+            List<Member> members = members();
+            Iterator<Endpoint> untried = others.endpoints(clientUrls(members.stream())).iterator();
+            Map<Long, String> found =
+                    new HashMap<>(Map.of(status.getHeader().getMemberId(), status.getVersion()));
+            for (Member member : members) {
+                while (!found.containsKey(member.getID()) && untried.hasNext()) {
+                    addVersion(untried.next(), found);
+                }
+                String version = found.getOrDefault(member.getID(), "");
+                if (!isSafe(version)) {
+                    return "member %s %s"
+                            .formatted(
+                                    member.getName(),
+                                    version.isEmpty()
+                                            ? "does not respond, and may run an older etcd"
+                                            : "runs etcd " + version);
+                }
+            }
+            safeUntilNanos = System.nanoTime() + SAFE_FOR.toNanos();
+            return "";
+        });
+    }
+
+    private void addVersion(Endpoint endpoint, Map<Long, String> found) {
+        try (SourceChannel other = others.source().open(endpoint)) {
+            StatusResponse status =
+                    other.call(
+                            MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+            found.put(status.getHeader().getMemberId(), status.getVersion());
+        } catch (StatusException _) {
+            // Another endpoint may lead to that member.
+        }
+    }
+
+    private static boolean isSafe(String version) {
+        return !version.isEmpty() && Version.parse(version).compareTo(FIRST_SAFE_VERSION) >= 0;
+    }
+
+    @Override
+    public CompletableFuture<Long> leaseSecondsLeft(long id) {
+        LeaseTimeToLiveRequest request = LeaseTimeToLiveRequest.newBuilder().setID(id).build();
+        return connection.start(
+                () -> channel.call(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getTTL());
+    }
+
+    @Override
+    public CompletableFuture<Void> resume() {
+        StandbyPromoteRequest request = StandbyPromoteRequest.newBuilder().setForce(true).build();
+        return run(() -> callJangada(StandbyGrpc.getPromoteMethod(), request));
     }
 
     /** Deletes a range that ends before it begins, which changes nothing even without the fence. */

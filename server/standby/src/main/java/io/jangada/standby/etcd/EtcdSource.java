@@ -2,6 +2,7 @@ package io.jangada.standby.etcd;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.standby.etcd.SourceSettings.Endpoint;
 import io.jangada.standby.source.Source;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.StandbyException;
@@ -100,8 +101,23 @@ public final class EtcdSource implements Source {
 
     @Override
     public SourceConnection connect(String endpoints, List<String> members) {
-        SourceSettings.Endpoint endpoint =
-                rotation.next(settings.parse(normalize(endpoints)), members);
+        List<Endpoint> given = settings.parse(normalize(endpoints));
+        Endpoint endpoint = rotation.next(given, members);
+        return new EtcdConnection(
+                open(endpoint),
+                scratchDirectory,
+                () -> rotation.onResponse(endpoint),
+                new Members(this, given));
+    }
+
+    /** Reaches all members of the source that has the {@code given} endpoints. */
+    record Members(EtcdSource source, List<Endpoint> given) {
+        List<Endpoint> endpoints(List<String> advertised) {
+            return EndpointRotation.withMembers(given, advertised);
+        }
+    }
+
+    SourceChannel open(Endpoint endpoint) {
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
                         .userAgent(USER_AGENT)
@@ -118,9 +134,6 @@ public final class EtcdSource implements Source {
         } else {
             builder.usePlaintext();
         }
-        return new EtcdConnection(
-                new SourceChannel(builder, endpoint, settings),
-                scratchDirectory,
-                () -> rotation.onResponse(endpoint));
+        return new SourceChannel(builder, endpoint, settings);
     }
 }

@@ -13,33 +13,56 @@ import io.jangada.standby.state.StandbyState;
 
 import org.jspecify.annotations.Nullable;
 
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Watches the source of a promoted standby, and records what it has taken since. After a
- * switchover, it makes that source follow. It never fences: a forced promotion may be a drill.
+ * Watches the source of a promoted standby. It records what that source has taken since, and finds
+ * the leases that clients still renew there. After a switchover, it makes the source follow. It
+ * raises a planned promotion's fence on etcd again, but no other: a forced one may be a drill.
  */
 final class OldSourceMonitor {
     private static final System.Logger LOG = System.getLogger(OldSourceMonitor.class.getName());
     private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** For how long a source is watched that no flag names, so that no operator can remove it. */
     private static final Duration DURATION = Duration.ofDays(1);
+
+    /** For how long no lease expires while the old source, or one of its members, is silent. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
+
+    private static final Duration LEASE_RETRY = Duration.ofMillis(250);
+    private static final int REPLACED_CLUSTER_VERSION = 5;
 
     /** Each try goes to the source's next endpoint. */
     private static final int HAND_OVER_TRIES = 3;
 
     private final FollowContext context;
+    private final TaskLoop loop;
     private final PeriodicCall call;
+    private volatile String fenceProblem = "";
     private @Nullable CompletableFuture<Void> handOver;
     private int failures;
 
+    /** When the old source counts as stopped, unless it responds before. */
+    private long silentAtNanos;
+
+    private boolean isRunning;
+
+    /** The link of the latest round, if that has found a source which renews leases. */
+    private @Nullable SessionLink renewing;
+
     OldSourceMonitor(FollowContext context, TaskLoop loop) {
         this.context = context;
+        this.loop = loop;
         this.call = new PeriodicCall(context, loop, INTERVAL, this::check, this::onFailure);
     }
 
     /** Says what the promoted cluster lacks of its old source; empty if nothing is known. */
-    static String describe(StandbyState state) {
+    private static String describe(StandbyState state) {
         Promotion promotion = state.promotion();
         long last = promotion.lastRevision();
         if (promotion.oldSource() != OldSource.FOLLOWS && state.mark().revision() > last) {
@@ -51,18 +74,63 @@ final class OldSourceMonitor {
                 : "";
     }
 
-    boolean isWanted(StandbyState state) {
+    /** Any thread may call this. */
+    String problem(StandbyState state) {
+        return Stream.of(describe(state), fenceProblem)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
+    private boolean hasOldSource(StandbyState state) {
         return state.phase() == StandbyState.Phase.PROMOTED
                 && !state.isReadOnly()
                 && state.promotion().oldSource() != OldSource.FOLLOWS
-                && (handOver != null
-                        || context.wallClock().millis() - state.promotion().timeMillis()
-                                < DURATION.toMillis())
+                && state.promotion().oldSource() != OldSource.REPLACED
                 && !context.endpoints().isEmpty();
+    }
+
+    boolean isWanted(StandbyState state) {
+        long ageMillis = context.wallClock().millis() - state.promotion().timeMillis();
+        return hasOldSource(state)
+                && (handOver != null
+                        || state.route().assigned().isEmpty()
+                        || ageMillis < DURATION.toMillis());
+    }
+
+    /** See {@link SourceFollower#leaseLeftAtOldSource}. Any thread may call this. */
+    CompletableFuture<Duration> leaseLeft(long id) {
+        return hasOldSource(context.machine().state())
+                ? loop.call(() -> askLease(id)).exceptionally(_ -> LEASE_RETRY)
+                : CompletableFuture.completedFuture(Duration.ZERO);
+    }
+
+    private CompletableFuture<Duration> askLease(long id) {
+        update(context.machine().state());
+        long patienceNanos = isRunning ? silentAtNanos - context.clock().now() : 0;
+        if (patienceNanos <= 0 || renewing == null) {
+            return CompletableFuture.completedFuture(
+                    patienceNanos <= 0 ? Duration.ZERO : LEASE_RETRY);
+        }
+        // 0 seconds are up to one. A member that has just lost its leadership reports centuries.
+        CompletableFuture<Duration> left =
+                renewing.askControl(source -> source.leaseSecondsLeft(id))
+                        .thenApply(seconds ->
+                                seconds < 0
+                                        ? Duration.ZERO
+                                        : LEASE_RETRY.plusSeconds(
+                                                Math.min(seconds, SILENCE_MAX.toSeconds())));
+        loop.schedule(patienceNanos, () -> left.complete(LEASE_RETRY));
+        return left;
     }
 
     void update(StandbyState state) {
         boolean runs = isWanted(state) && context.host().leaderTerm() != 0;
+        if (runs != isRunning) {
+            isRunning = runs;
+            renewing = null;
+            fenceProblem = "";
+            silentAtNanos = context.clock().now() + SILENCE_MAX.toNanos();
+        }
         call.setRunning(runs);
         if (!runs) {
             endHandOver(
@@ -78,12 +146,14 @@ final class OldSourceMonitor {
         if (state.promotion().oldSource() != OldSource.FOLLOWS
                 && (!state.attempt().isActive()
                         || state.promotion().isForced()
+                        || state.promotion().oldSource() == OldSource.REPLACED
                         || context.endpoints().isEmpty())) {
             throw cannotHandOver("it was not fenced, or the leader " + FollowContext.NO_SOURCE);
         }
         if (handOver == null) {
             handOver = new CompletableFuture<>();
             failures = 0;
+            renewing = null;
             call.setRunning(false);
         }
         return handOver;
@@ -107,6 +177,7 @@ final class OldSourceMonitor {
     }
 
     private void onFailure(StandbyException failure) {
+        renewing = null;
         if (++failures >= HAND_OVER_TRIES) {
             endHandOver(cannotHandOver(failure.reason()));
         }
@@ -144,6 +215,67 @@ final class OldSourceMonitor {
                             old.follow(context.host().clientUrls(), state.attempt().fenceId()))
                     .thenCompose(_ -> report(link, state, 0, OldSource.FOLLOWS));
         }
+        // A fenced Jangada renews no lease.
+        renewing = source.role() == Role.FENCED ? null : link;
+        silentAtNanos = context.clock().now() + (renewing == null ? 0 : SILENCE_MAX.toNanos());
+        boolean wasFenced = state.attempt().isActive() && !state.promotion().isForced();
+        if (!wasFenced || source.role() != Role.ETCD) {
+            return reportChanges(link, state, position);
+        }
+        return new SourceMonitor(link, state.mark())
+                .hasSameLog(position)
+                .thenCompose(hasSameLog ->
+                        hasSameLog && position.revision() >= state.mark().revision()
+                                ? keepFenced(link, state, position)
+                                        .thenCompose(_ -> reportChanges(link, state, position))
+                                : reportReplaced(link, state));
+    }
+
+    /** Only a snapshot of this cluster is likely to have brought etcd to its first revision. */
+    private CompletableFuture<?> keepFenced(
+            SessionLink link, StandbyState state, Position position) {
+        long id = state.attempt().fenceId();
+        return link.askControl(SourceControl::fences)
+                .thenCompose(fences -> {
+                    if (fences.contains(id)
+                            || position.revision() >= state.promotion().firstRevision()) {
+                        fenceProblem = "";
+                        return Scope.done();
+                    }
+                    return PlannedPromotion.fence(link, id)
+                            .thenRun(() ->
+                                    LOG.log(
+                                            Level.WARNING,
+                                            "the old source's fence was lifted, and is raised"
+                                                    + " again"))
+                            .exceptionallyCompose(thrown -> {
+                                StandbyException failure = StandbyException.of(thrown);
+                                fenceProblem =
+                                        "the old source's fence was lifted, so stop that source; it"
+                                                + " cannot be raised again: "
+                                                + failure.reason().split(";", 2)[0];
+                                return failure.kind() == StandbyException.Kind.REFUSED
+                                        ? link.askControl(old -> old.liftFence(id))
+                                        : CompletableFuture.failedFuture(failure);
+                            });
+                });
+    }
+
+    /** A new log grows, and would in time pass for the old one. */
+    private CompletableFuture<Void> reportReplaced(SessionLink link, StandbyState state) {
+        fenceProblem = "";
+        return context.host().clusterVersion() >= REPLACED_CLUSTER_VERSION
+                ? report(link, state, 0, OldSource.REPLACED)
+                        .thenRun(() ->
+                                LOG.log(
+                                        Level.INFO,
+                                        "another etcd has replaced the old source, and is left"
+                                                + " alone"))
+                : Scope.done();
+    }
+
+    private CompletableFuture<Void> reportChanges(
+            SessionLink link, StandbyState state, Position position) {
         return link.ask(old -> old.authVersion(context.machine().auth().enabled()))
                 .thenCompose(users ->
                         report(
@@ -166,7 +298,7 @@ final class OldSourceMonitor {
                 .thenRun(() -> {
                     if (describe(before).isEmpty() && !describe(link.state()).isEmpty()) {
                         LOG.log(
-                                System.Logger.Level.ERROR,
+                                Level.ERROR,
                                 describe(link.state())
                                         + "; keep all writers off "
                                         + before.sourceName());

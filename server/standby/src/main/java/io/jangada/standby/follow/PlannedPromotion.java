@@ -3,6 +3,7 @@ package io.jangada.standby.follow;
 import io.jangada.database.ForkRequest;
 import io.jangada.kv.Fork;
 import io.jangada.kv.History;
+import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.SourceControl;
 import io.jangada.standby.source.SourceControl.Role;
 import io.jangada.standby.source.StandbyException;
@@ -25,12 +26,51 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
     private static final Duration LAG_MAX = Duration.ofMillis(500);
 
     /** Returns the fork of a promotion that happens now. */
-    static Fork newFork(FollowContext context, long token) {
-        return ForkRequest.jump(History.Cause.PROMOTED, token)
-                .toCommand(
-                        context.random().getAsLong() | 1,
-                        context.wallClock().millis(),
-                        context.host().clusterVersion());
+    static Fork newFork(FollowContext context, long token, Fork.Jump jump) {
+        return new Fork(
+                context.random().getAsLong() | 1,
+                token,
+                History.Cause.PROMOTED,
+                context.wallClock().millis(),
+                context.host().clusterVersion() >= ForkRequest.SHORT_JUMP_CLUSTER_VERSION
+                        ? jump
+                        : Fork.Jump.MICROSECONDS,
+                0);
+    }
+
+    /**
+     * Fences etcd or Jangada. It checks again afterwards if authentication was off, so after a
+     * refusal the caller must lift the fence.
+     */
+    static CompletableFuture<?> fence(SessionLink link, long fenceId) {
+        return requireKeepsAuth(link)
+                .thenCompose(hadAuth ->
+                        link.askControl(source ->
+                                        source.raiseFence(
+                                                fenceId, link.context.host().clientUrls()))
+                                .thenCompose(_ ->
+                                        hadAuth
+                                                ? Scope.done()
+                                                : requireKeepsAuth(link).thenRun(() -> {})));
+    }
+
+    /** Yields whether authentication is on, and fails if a fence would then open the source. */
+    private static CompletableFuture<Boolean> requireKeepsAuth(SessionLink link) {
+        return link.ask(SourceConnection::isAuthEnabled)
+                .thenCompose(hasAuth ->
+                        hasAuth
+                                ? link.askControl(SourceControl::findUnsafeMember)
+                                        .thenApply(PlannedPromotion::requireNone)
+                                : CompletableFuture.completedFuture(false));
+    }
+
+    private static boolean requireNone(String unsafeMember) {
+        if (!unsafeMember.isEmpty()) {
+            throw StandbyException.refused(
+                    "the fence would let anyone turn off the source's authentication, because %s; upgrade every member to etcd 3.5.36 or later, or else stop the writers, run \"jangada standby verify\", stop etcd, and promote with --force"
+                            .formatted(unsafeMember));
+        }
+        return true;
     }
 
     /** Leaves the source as it is. */
@@ -41,14 +81,14 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
                         .thenCompose(_ -> link.askControl(SourceControl::fences))
                         .thenAccept(this::requireNoOtherFence)
                         .thenCompose(_ -> metadata.exclusively(() -> metadata.sync(true)))
+                        .thenCompose(_ -> requireKeepsAuth(link))
                         .thenCompose(_ -> catchUp()));
     }
 
     /** Fences the source, drains it, verifies the result, and forks. */
     CompletableFuture<Void> finish(long fenceId) {
         return supervised(
-                link.askControl(source ->
-                                source.raiseFence(fenceId, link.context.host().clientUrls()))
+                fence(link, fenceId)
                         .thenCompose(_ -> link.askControl(SourceControl::fences))
                         .thenAccept(this::requireNoOtherFence)
                         .thenCompose(_ -> monitor.check())
@@ -146,7 +186,7 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
                             new StandbyCommand.TakeOver(
                                     revision,
                                     false,
-                                    newFork(link.context, fenceId),
+                                    newFork(link.context, fenceId, Fork.Jump.GAP),
                                     monitor.mark()));
                 })
                 .thenAccept(hadEffect -> {

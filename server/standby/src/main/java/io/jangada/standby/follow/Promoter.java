@@ -118,20 +118,10 @@ final class Promoter {
             prepare(unprepared, session);
         } else if (!lifter.isPending()) {
             String problem = lifter.problem();
-            end(
-                    promotions,
-                    StandbyException.refused(
-                            giveUpReason
-                                    + "; "
-                                    + (problem.isEmpty()
-                                            ? "the source is not fenced by this standby"
-                                            : problem)));
-            end(
-                    cancellations,
-                    problem.isEmpty()
-                            ? null
-                            : StandbyException.refused(
-                                    "no promotion is in progress, but " + problem));
+            String fence = problem.isEmpty() ? "the source is not fenced by this standby" : problem;
+            end(promotions, StandbyException.refused(giveUpReason + "; " + fence));
+            String stillFenced = "no promotion is in progress, but " + problem;
+            end(cancellations, problem.isEmpty() ? null : StandbyException.refused(stillFenced));
         }
     }
 
@@ -257,8 +247,8 @@ final class Promoter {
 
     static StandbyException tooLateToCancel() {
         return StandbyException.refused(
-                "the cluster is promoted; to go back, run \"jangada standby rejoin --force\" with"
-                        + " the old source's endpoints");
+                "the cluster is promoted; to go back to Jangada, let it rejoin and switch over; "
+                        + Rejoin.BACK_TO_ETCD);
     }
 
     /**

@@ -24,6 +24,10 @@ import java.util.concurrent.CompletableFuture;
  * given up only once it is read-only, and the operator has a backup of exactly that state.
  */
 final class Rejoin {
+    static final String BACK_TO_ETCD =
+            "to go back to etcd, restore a snapshot of this cluster there; see"
+                    + " docs/start/snapshot-migration.md#back-to-etcd";
+
     private record Target(Position position, Description description, List<Long> fences) {
         Histories histories() {
             return description.histories();
@@ -70,6 +74,12 @@ final class Rejoin {
         StandbyState state = link.state();
         Histories own = link.store().histories();
         requireNoStandby(target.description);
+        if (target.description.role() == Role.ETCD && !state.isStandby()) {
+            throw StandbyException.refused(
+                    endpoints
+                            + " is etcd, which would lack this cluster's writes; "
+                            + BACK_TO_ETCD);
+        }
         if (target.fences.stream()
                 .anyMatch(id -> !Attempt.isAtMost(id, state.attempt().fenceId()))) {
             throw StandbyException.refused(
@@ -164,9 +174,12 @@ final class Rejoin {
                 keepsMark
                         ? state.mark()
                         : SourceMark.of(target.position.clusterId(), target.position.revision());
-        return link.tryPropose(
-                        new StandbyCommand.Follow(
-                                revision, state.fence().id(), route, mark, keepsStore))
+        // A source that this cluster took over from must jump, or it would repeat its revisions.
+        boolean undoesPromotion = target.fences.stream().anyMatch(own::hasToken);
+        StandbyCommand follow =
+                new StandbyCommand.Follow(revision, state.fence().id(), route, mark, keepsStore);
+        return (undoesPromotion ? link.askControl(SourceControl::resume) : Scope.done())
+                .thenCompose(_ -> link.tryPropose(follow))
                 .thenApply(hadEffect -> {
                     if (!hadEffect) {
                         throw StandbyException.failed("this cluster has changed meanwhile");

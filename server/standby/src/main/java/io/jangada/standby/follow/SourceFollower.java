@@ -1,5 +1,6 @@
 package io.jangada.standby.follow;
 
+import io.jangada.kv.Fork;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.standby.follow.StandbyStatus.State;
 import io.jangada.standby.source.StandbyException;
@@ -318,11 +319,17 @@ public final class SourceFollower implements Agent, AutoCloseable {
                         new StandbyCommand.TakeOver(
                                 revision,
                                 true,
-                                PlannedPromotion.newFork(context, context.random().getAsLong()),
+                                PlannedPromotion.newFork(
+                                        context, context.random().getAsLong(), Fork.Jump.SHORT),
                                 mark));
             });
         }
         return forcing;
+    }
+
+    /** Yields for how long a lease must not expire on this leader. It never fails. */
+    public CompletableFuture<Duration> leaseLeftAtOldSource(long id) {
+        return oldSource.leaseLeft(id);
     }
 
     public Demotion demotion() {
@@ -389,8 +396,7 @@ public final class SourceFollower implements Agent, AutoCloseable {
                 isPromoted ? 0 : Math.max(0, context.wallClock().millis() - sinceMillis),
                 switch (state.phase()) {
                     case STOPPED -> state.stopReason();
-                    case PROMOTED ->
-                            context.endpoints().isEmpty() ? "" : OldSourceMonitor.describe(state);
+                    case PROMOTED -> context.endpoints().isEmpty() ? "" : oldSource.problem(state);
                     case NONE, FOLLOWING ->
                             !fenceProblem.isEmpty()
                                     ? fenceProblem

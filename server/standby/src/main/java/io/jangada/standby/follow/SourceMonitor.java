@@ -173,6 +173,11 @@ final class SourceMonitor {
                                         .thenCompose(_ -> link.ask(SourceConnection::logEnd)));
     }
 
+    /** Whether etcd, at this position, continues the log of the mark that this monitor knows. */
+    CompletableFuture<Boolean> hasSameLog(Position position) {
+        return askLogEndAfter(position, mark).thenApply(end -> isSameLog(mark, position, end));
+    }
+
     static void requireContinuation(SourceMark known, long ownRevision, Position position) {
         if (position.clusterId() != known.clusterId()) {
             throw new StandbyException(

@@ -39,6 +39,18 @@ public interface SourceControl {
      */
     CompletableFuture<Void> raiseFence(long id, String successor);
 
+    /**
+     * Describes a member that may stop authorizing administrative calls behind a fence, as in
+     * "member a runs etcd 3.4.23"; empty if there is none.
+     */
+    CompletableFuture<String> findUnsafeMember();
+
+    /** The whole seconds for which it still keeps a lease; negative once that has expired. */
+    CompletableFuture<Long> leaseSecondsLeft(long id);
+
+    /** Lets a fenced Jangada take writes again, by a forced promotion. */
+    CompletableFuture<Void> resume();
+
     /** Has no effect unless the source has this fence. */
     CompletableFuture<Void> liftFence(long id);
 

@@ -25,7 +25,9 @@ public record Promotion(
         NOTHING_NEW,
         HAS_OTHER_USERS,
         /** It has become a standby of this cluster. */
-        FOLLOWS
+        FOLLOWS,
+        /** A restored or a new etcd has taken its place. It needs cluster version 5. */
+        REPLACED
     }
 
     /** At cluster version 3, only a forced promotion has raised the revision. */

@@ -3,6 +3,9 @@ package io.jangada.standby.state;
 import static io.jangada.standby.state.RecordCodec.read;
 import static io.jangada.standby.state.RecordCodec.write;
 
+import com.google.common.collect.BiMap;
+import com.google.common.collect.ImmutableBiMap;
+
 import io.jangada.database.internal.codec.FieldDecoder;
 import io.jangada.database.internal.codec.FieldEncoder;
 import io.jangada.database.internal.codec.MalformedCommand;
@@ -46,9 +49,12 @@ public final class StandbyCodec {
                     StandbyCommand.RaiseFence.class,
                     StandbyCommand.LiftFence.class,
                     StandbyCommand.Follow.class,
+                    StandbyCommand.TakeOver.class,
                     StandbyCommand.TakeOver.class);
 
-    private static final int TAKE_OVER_SHORT = COMMANDS.lastIndexOf(TakeOver.class) + 1;
+    /** {@link TakeOver} has a code for each kind of jump. */
+    private static final BiMap<Fork.Jump, Integer> TAKE_OVERS =
+            ImmutableBiMap.of(Fork.Jump.MICROSECONDS, 13, Fork.Jump.SHORT, 20, Fork.Jump.GAP, 21);
 
     public record Entry(long token, StandbyCommand command) {}
 
@@ -64,7 +70,7 @@ public final class StandbyCodec {
         to.signed(token);
         int code = COMMANDS.indexOf(command.getClass()) + 1;
         if (command instanceof TakeOver(long last, boolean isForced, Fork fork, SourceMark mark)) {
-            to.oneByte(fork.jump() == Fork.Jump.SHORT ? TAKE_OVER_SHORT : code);
+            to.oneByte(TAKE_OVERS.getOrDefault(fork.jump(), code));
             write(to, last, isForced, fork.id(), fork.token(), fork.timeMillis(), mark);
         } else {
             to.oneByte(code);
@@ -88,7 +94,7 @@ public final class StandbyCodec {
     }
 
     private static TakeOver readTakeOver(FieldDecoder from, int code) {
-        Fork.Jump jump = code == TAKE_OVER_SHORT ? Fork.Jump.SHORT : Fork.Jump.MICROSECONDS;
+        Fork.Jump jump = TAKE_OVERS.inverse().getOrDefault(code, Fork.Jump.MICROSECONDS);
         History.Cause cause = History.Cause.PROMOTED;
         return new TakeOver(
                 from.signed(),

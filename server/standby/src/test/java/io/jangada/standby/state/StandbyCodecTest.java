@@ -80,7 +80,8 @@ class StandbyCodecTest {
                     new Sample(
                             "13 02 04 01610e0201620163 020406070a 01",
                             new StandbyCommand.Follow(1, 2, ROUTE, MARK, true)),
-                    new Sample("14 02 01 040608 020406070a", takeOver(Fork.Jump.SHORT)));
+                    new Sample("14 02 01 040608 020406070a", takeOver(Fork.Jump.SHORT)),
+                    new Sample("15 02 01 040608 020406070a", takeOver(Fork.Jump.GAP)));
 
     private static StandbyCommand takeOver(Fork.Jump jump) {
         return new StandbyCommand.TakeOver(

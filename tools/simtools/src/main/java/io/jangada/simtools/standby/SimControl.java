@@ -37,6 +37,21 @@ record SimControl(SimConnection connection, SimSource source, SourceStore data)
     }
 
     @Override
+    public CompletableFuture<String> findUnsafeMember() {
+        return connection.call(() -> "");
+    }
+
+    @Override
+    public CompletableFuture<Long> leaseSecondsLeft(long id) {
+        return connection.call(() -> -1L);
+    }
+
+    @Override
+    public CompletableFuture<Void> resume() {
+        return CompletableFuture.failedFuture(StandbyException.refused("it is etcd"));
+    }
+
+    @Override
     public CompletableFuture<Void> liftFence(long id) {
         return connection.call(() -> data.fences.remove(id)).thenApply(removed -> null);
     }

@@ -1,6 +1,7 @@
 package io.jangada.simtools.switchover;
 
 import io.jangada.standby.follow.Demotion;
+import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.RejoinRequest;
 import io.jangada.standby.source.SourceControl;
 import io.jangada.standby.source.StandbyException;
@@ -50,6 +51,21 @@ record PairControl(PairConnection connection) implements SourceControl {
     @Override
     public CompletableFuture<Void> raiseFence(long id, String successor) {
         return demote(demotion -> demotion.raiseFence(new Fence(id, successor)));
+    }
+
+    @Override
+    public CompletableFuture<String> findUnsafeMember() {
+        return connection.ask(member -> "");
+    }
+
+    @Override
+    public CompletableFuture<Long> leaseSecondsLeft(long id) {
+        return connection.ask(member -> -1L);
+    }
+
+    @Override
+    public CompletableFuture<Void> resume() {
+        return connection.call(true, member -> member.follower().promote(PromotionMode.FORCED));
     }
 
     @Override

@@ -42,6 +42,7 @@ final class PromotionRaceTest {
     void refusesAFenceThatArrivesAfterTheWayBack() {
         switchOverTo(west);
         Fence late = new Fence(state(west).attempt().fenceId(), west.name);
+        pair.runFor(ClusterPair.SECOND_NANOS); // East's follower learns of its new source.
         switchOverTo(east);
 
         CompletableFuture<Void> raised = leader(east).follower().demotion().raiseFence(late);

@@ -236,7 +236,7 @@ final class RejoinCommandTest {
                 .contains("saved 0 changes after revision 2", "is now a standby");
 
         writer.withTimeout(Await.TIMEOUT).get("shared");
-        writer.put("after", "1");
+        assertThat(writer.put("after", "1").header().revision()).isGreaterThan(10_000_000_000_000L);
         awaitFollowing(standby, primary);
     }
 

@@ -19,6 +19,7 @@ import io.jangada.raft.Status;
 
 import org.jspecify.annotations.Nullable;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -316,13 +318,35 @@ public final class LeaseExpirer {
                         revocationsInFlight += each.revoking ? 0 : 1;
                         each.revoking = true;
                         each.deadlineNanos = now + REVOKE_RETRY_NANOS;
-                        revoke(each);
+                        expire(each);
                     }
                 });
     }
 
-    private void revoke(TrackedLease lease) {
+    /** Every leader asks the old source anew, so an extension needs no checkpoint. */
+    private void expire(TrackedLease lease) {
         lease.revocationPending = true;
+        long token = ownerToken;
+        CompletableFuture<Duration> asked = host.leaseLeftAtOldSource(lease.id);
+        CompletableFuture<?> _ =
+                asked.thenAcceptAsync(
+                        left -> {
+                            if (ownerToken == token && verifyStillGranted(lease)) {
+                                revokeOrExtend(lease, left);
+                            }
+                        },
+                        asked.isDone() ? Runnable::run : thread);
+    }
+
+    private void revokeOrExtend(TrackedLease lease, Duration left) {
+        if (left.isPositive()) {
+            revocationsInFlight--;
+            lease.revoking = false;
+            lease.revocationPending = false;
+            lease.deadlineNanos = clock.now() + left.toNanos();
+            leases.onDueEarlier(lease);
+            return;
+        }
         propose(
                 new LeaseRevoke(lease.id, ownerToken, lastGrant()),
                 status -> {

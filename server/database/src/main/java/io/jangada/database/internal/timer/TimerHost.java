@@ -9,6 +9,8 @@ import io.jangada.node.Outcome;
 import io.jangada.raft.Standing;
 import io.jangada.raft.Status;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
@@ -39,6 +41,14 @@ public interface TimerHost {
     /** Whether the store follows another cluster, which alone expires leases and compacts. */
     default boolean isStandby() {
         return false;
+    }
+
+    /**
+     * Yields for how long a lease must not expire, because a client may still renew it at the
+     * cluster from which this one has taken over. It never fails.
+     */
+    default CompletableFuture<Duration> leaseLeftAtOldSource(long id) {
+        return CompletableFuture.completedFuture(Duration.ZERO);
     }
 
     /** See {@link HistoryStarter#isPending()}. */

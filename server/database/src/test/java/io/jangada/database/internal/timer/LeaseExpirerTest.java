@@ -27,11 +27,13 @@ import io.jangada.raft.Status;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /** Two members lead in turn over one shared log, on a clock that the test advances. */
@@ -47,6 +49,8 @@ class LeaseExpirerTest {
     private final List<Command> log = new ArrayList<>();
     private long seconds = 1_000;
     private long lastOwnerToken;
+    private CompletableFuture<Duration> atOldSource =
+            CompletableFuture.completedFuture(Duration.ZERO);
     private int clusterVersion = ClusterVersion.LATEST;
 
     /** A member whose proposals and confirmations the test can hold back. */
@@ -71,6 +75,11 @@ class LeaseExpirerTest {
         private boolean stalled;
 
         private boolean hasQuorum = true;
+
+        @Override
+        public CompletableFuture<Duration> leaseLeftAtOldSource(long id) {
+            return atOldSource;
+        }
 
         @Override
         public Status status() {
@@ -201,6 +210,39 @@ class LeaseExpirerTest {
         assertThat(exists(7)).isFalse();
         assertThat(store.revision()).isEqualTo(3);
         assertThat(one.query(false, 7)).isEqualTo(LeaseExpirer.GONE);
+    }
+
+    @Test
+    void leaseThatTheOldSourceKeepsOutlastsALeader() {
+        atOldSource = CompletableFuture.completedFuture(Duration.ofSeconds(4));
+        apply(new LeaseGrant(7, 10));
+        one.becomeLeader(1);
+        one.tickUntil(1_031);
+        assertThat(one.query(false, 7)).isEqualTo(3);
+        one.term = 0;
+        two.becomeLeader(2);
+        two.tickUntil(1_061);
+        assertThat(exists(7)).isTrue();
+
+        atOldSource = CompletableFuture.completedFuture(Duration.ZERO);
+        two.tickUntil(1_065);
+        assertThat(exists(7)).isFalse();
+    }
+
+    @Test
+    void lateResponseOfTheOldSourceEndsNoLaterGrant() {
+        atOldSource = new CompletableFuture<>();
+        apply(new LeaseGrant(7, 10));
+        one.becomeLeader(1);
+        one.tickUntil(1_011);
+        assertThat(one.query(true, 7)).isEqualTo(LeaseExpirer.RETRY);
+        apply(new LeaseRevoke(7, 0, 0));
+        apply(new LeaseGrant(7, 10));
+        one.expirer.tick();
+
+        atOldSource.complete(Duration.ZERO);
+
+        assertThat(exists(7)).isTrue();
     }
 
     @Test

@@ -175,6 +175,11 @@ public final class Replica implements TimerHost {
         return standby.isActive();
     }
 
+    @Override
+    public CompletableFuture<Duration> leaseLeftAtOldSource(long id) {
+        return standby.follower().leaseLeftAtOldSource(id);
+    }
+
     /** Says why a standby uploads no continuous backup yet; null for any other cluster. */
     public @Nullable String backupObstacle() {
         return isStandby() && standby.isEmpty()

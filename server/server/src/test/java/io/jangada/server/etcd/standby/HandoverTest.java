@@ -3,15 +3,25 @@ package io.jangada.server.etcd.standby;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+
 import com.google.protobuf.ByteString;
 
 import io.grpc.Channel;
+import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.BlockingClientCall;
 import io.jangada.api.etcdserverpb.AlarmMember;
 import io.jangada.api.etcdserverpb.AlarmRequest;
 import io.jangada.api.etcdserverpb.AlarmType;
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
+import io.jangada.api.etcdserverpb.LeaseGrantRequest;
+import io.jangada.api.etcdserverpb.LeaseGrpc;
+import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
+import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
@@ -23,6 +33,7 @@ import io.jangada.api.jangadapb.StandbyRejoinRequest;
 import io.jangada.api.jangadapb.StandbyRejoinResponse;
 import io.jangada.api.jangadapb.StandbyStatusResponse;
 import io.jangada.api.jangadapb.StandbySwitchoverRequest;
+import io.jangada.client.Client;
 import io.jangada.kv.History;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.support.RealEtcd;
@@ -34,18 +45,21 @@ import io.jangada.standby.state.Attempt;
 import io.jangada.standby.state.StandbyCodec;
 import io.jangada.standby.state.StandbyCommand;
 import io.jangada.testing.Await;
+import io.jangada.testing.EtcdProcess;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Promotions, switchovers and rejoins, between members and from a real etcd. */
 @Tag("long")
@@ -196,7 +210,7 @@ final class HandoverTest {
     }
 
     @Test
-    void promotionFencesABusyEtcdAndReportsAWriteThatGetsThrough() throws Exception {
+    void promotionFencesABusyEtcdAgainAndReportsAWriteThatGetsThrough() throws Exception {
         try (RealEtcd etcd = startEtcd()) {
             Site standby = new Site("--follow=" + etcd.endpoint());
             standby.await(1);
@@ -215,14 +229,14 @@ final class HandoverTest {
                     .hasMessageStartingWith("DATA_LOSS");
             assertThat(standby.status().problem()).isEmpty();
 
-            alarm(
-                    etcd.channel(),
-                    AlarmRequest.AlarmAction.DEACTIVATE,
-                    alarms(etcd.channel()).getFirst());
+            standby.member.close();
+            long fence = disarm(etcd.channel());
             put(etcd.channel(), "late");
+            standby.start("--follow=" + etcd.endpoint());
             Await.until("the report", () -> !standby.status().problem().isEmpty());
             assertThat(standby.status().problem())
                     .endsWith("revisions %d to %d".formatted(last + 1, last + 1));
+            assertThat(alarms(etcd.channel())).containsExactly(fence);
 
             standby.member.close();
             standby.start();
@@ -230,25 +244,96 @@ final class HandoverTest {
         }
     }
 
+    private static long disarm(Channel etcd) {
+        long fence = alarms(etcd).getFirst();
+        alarm(etcd, AlarmRequest.AlarmAction.DEACTIVATE, fence);
+        return fence;
+    }
+
     @Test
-    void promotedClusterGoesBackToEtcdOnceItsWritesAreSaved() throws Exception {
-        try (RealEtcd etcd = startEtcd()) {
-            Site standby = new Site("--follow=" + etcd.endpoint());
+    void promotedClusterNeitherRejoinsEtcdNorFencesItOnceThatWouldOpenIt() throws Exception {
+        try (RealEtcd etcd = startEtcd();
+                Client anonymous = Client.connect(etcd.endpoint())) {
+            anonymous.users().add("root", "secret");
+            anonymous.users().grantRole("root", "root");
+            String[] flags = {"--follow=" + etcd.endpoint(), "--follow-user=root:secret"};
+            Site standby = new Site(flags);
             standby.await(put(etcd.channel(), "old"));
             standby.promote(false);
-            long own = standby.put("own");
 
-            assertThatThrownBy(() -> standby.rejoin(etcd.endpoint(), 0, false))
-                    .hasMessageContaining("add --force");
-            assertThat(standby.rejoin(etcd.endpoint(), 0, true).getFollows()).isFalse();
-            assertThat(alarms(etcd.channel())).hasSize(1);
-            assertThat(standby.rejoin(etcd.endpoint(), own, true).getFollows()).isTrue();
+            assertThatThrownBy(() -> standby.rejoin(etcd.endpoint(), 0, true))
+                    .hasMessageContaining("snapshot-migration.md#back-to-etcd");
+            assertThat(standby.put("own")).isEqualTo(1_000_003);
 
-            Await.until("the fence to be lifted", () -> alarms(etcd.channel()).isEmpty());
-            standby.await(put(etcd.channel(), "again"));
-            assertThat(standby.keys()).containsExactly("again", "old");
+            standby.member.close();
+            disarm(etcd.channel());
+            anonymous.users().enable();
+            standby.start(flags);
+            Await.until(
+                    "the problem",
+                    () -> standby.status().problem().contains("cannot be raised again"));
+            assertThat(alarms(etcd.channel())).isEmpty();
+        }
+    }
+
+    @Test
+    void leaseLivesWhileAClientRenewsItAtTheFencedEtcd() throws Exception {
+        try (RealEtcd etcd = startEtcd()) {
+            Site standby = new Site("--follow=" + etcd.endpoint());
+            standby.await(1);
+            var leases = LeaseGrpc.newBlockingV2Stub(etcd.channel());
+            leases.leaseGrant(LeaseGrantRequest.newBuilder().setID(1).setTTL(2).build());
+            leases.leaseGrant(LeaseGrantRequest.newBuilder().setID(2).setTTL(4).build());
+            var renewals = leases.leaseKeepAlive();
+            Thread.ofVirtual().start(() -> renewUntilClosed(renewals, 1));
             standby.promote(false);
-            assertThat(standby.put("second")).isGreaterThan(own);
+            var store = standby.member.replica().store();
+
+            Await.until("the idle lease to expire", () -> store.lease(2) == null);
+            assertThat(store.lease(1)).isNotNull();
+
+            etcd.stop();
+            Await.until("the other lease to expire", () -> store.lease(1) == null);
+        }
+    }
+
+    private static void renewUntilClosed(
+            BlockingClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call, long id) {
+        try {
+            while (call.write(LeaseKeepAliveRequest.newBuilder().setID(id).build())
+                    && call.read() != null) {
+                Thread.sleep(100); // A client's pace.
+            }
+        } catch (StatusException | InterruptedException _) {
+            // etcd has stopped.
+        }
+    }
+
+    @Test
+    void newEtcdAtTheOldEndpointsIsNotFenced() throws Exception {
+        int port = FreePorts.free();
+        int peerPort = FreePorts.free();
+        Site standby = new Site("--follow=127.0.0.1:" + port);
+        try (EtcdProcess _ =
+                EtcdProcess.start(Files.createDirectory(folder.resolve("old")), port, peerPort)) {
+            standby.await(1);
+            standby.promote(false);
+        }
+        Logger log = (Logger) LoggerFactory.getLogger("io.jangada.standby.follow.OldSourceMonitor");
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.list = new CopyOnWriteArrayList<>();
+        logged.start();
+        log.addAppender(logged);
+        try (EtcdProcess _ =
+                        EtcdProcess.start(
+                                Files.createDirectory(folder.resolve("new")), port, peerPort);
+                Client client = Client.connect("127.0.0.1:" + port)) {
+            Await.until("the verdict", () -> !logged.list.isEmpty());
+
+            assertThat(logged.list.getFirst().getMessage()).contains("is left alone");
+            assertThat(client.put("key", "v").header().revision()).isEqualTo(2);
+        } finally {
+            log.detachAppender(logged);
         }
     }
 

@@ -194,6 +194,7 @@ final class StandbyTest {
             put(source, "held", 7);
             putAll(source, Stream.of("c", "a", "b"));
             try (TestMember standby = follow(etcd.endpoint())) {
+                standby.awaitLatestClusterVersion();
                 awaitRevision(standby, 3);
                 grant(source, 8, 700);
                 put(source, "a", 8);
@@ -227,7 +228,7 @@ final class StandbyTest {
                 assertThat(standby.replica().store().compactRevision()).isEqualTo(4);
                 assertThat(put(standby.channel(), "k", 9))
                         .isEqualTo(status(standby).firstRevision() + 1)
-                        .isBetween(10_000_000_000_000L, 99_999_999_999_999L);
+                        .isEqualTo(last + 1_000_001);
                 assertThat(watch.read().getEventsCount()).isOne();
             }
         }
@@ -368,6 +369,7 @@ final class StandbyTest {
                     .hasMessageContaining("Connection refused");
             assertThatThrownBy(() -> promote(standby, false)).hasMessageContaining("use --force");
             long bumped = promote(standby, true).getBumpedRevision();
+            assertThat(bumped).isBetween(10_000_000_000_000L, 99_999_999_999_999L);
 
             assertThat(standby.replica().store().histories().all())
                     .extracting(History::cause, History::forkRevision, History::firstRevision)
@@ -382,7 +384,8 @@ final class StandbyTest {
     }
 
     @Test
-    void plannedPromotionHasThePasswordThatEtcd34CannotShowToHaveChanged() throws Exception {
+    void refusesToFenceEtcd34WithAuthenticationAndLeavesItsPasswordsToAForcedPromotion()
+            throws Exception {
         try (RealEtcd etcd = RealEtcd.start(directory("etcd"));
                 Client anonymous = Client.builder().endpoints(List.of(etcd.endpoint())).build();
                 Client root =
@@ -406,7 +409,14 @@ final class StandbyTest {
                         .hasMessageContaining("user name is empty");
                 root.users().changePassword("app", "new");
 
-                standby.replica().standby().follower().promote(PromotionMode.PLANNED).join();
+                var follower = standby.replica().standby().follower();
+                assertThatThrownBy(() -> follower.promote(PromotionMode.PLANNED).join())
+                        .hasMessageContainingAll(
+                                "authentication", "runs etcd 3.4.", "3.5.36", "--force");
+                assertThatThrownBy(() -> anonymous.users().disable())
+                        .hasMessageContaining("user name");
+                awaitRevision(standby, root.put("unfenced", "v").header().revision());
+                follower.promote(PromotionMode.FORCED).join();
 
                 try (Client app = standby.client().user("app", "new").build()) {
                     assertThat(app.put("k", "v").header().revision())
