@@ -58,8 +58,8 @@ final class BackupShadow {
         if (recorded != null && index % 3 == 0 && isWrittenBeforeAnother(inside)) {
             new StandbyReplayer(shadow).applyUpTo(index, recorded, inside);
             if (!(shadow.store().revision() == inside
-                    && SourceStore.eventsOf(shadow.store(), inside)
-                            .equals(SourceStore.eventsOf(member.store(), inside)))) {
+                    && Contents.eventsOf(shadow.store(), inside)
+                            .equals(Contents.eventsOf(member.store(), inside)))) {
                 violations.accept(
                         "BK1", "the backup of a standby cannot restore revision " + inside);
             }
@@ -84,7 +84,7 @@ final class BackupShadow {
 
     private boolean isWrittenBeforeAnother(long revision) {
         return revision < member.store().revision()
-                && !SourceStore.eventsOf(member.store(), revision).isEmpty();
+                && !Contents.eventsOf(member.store(), revision).isEmpty();
     }
 
     private static byte[] hash(DurableDatabase database) {

@@ -1,12 +1,15 @@
 package io.jangada.simtools.standby;
 
-import io.jangada.client.Watch;
+import io.jangada.database.Database;
+import io.jangada.kv.Event;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.Range;
+import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.store.Store;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Snapshot;
-import io.jangada.sim.chance.Choice;
+import io.jangada.simtools.operator.ResumedWatch;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.SourceControl;
 import io.jangada.standby.source.Spool;
@@ -17,78 +20,49 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
-/** A connection to one process of a {@link SimSource}, with etcd's peculiarities. */
-final class SimConnection implements SourceConnection {
+/** A connection to one process of a source. A subclass brings the network and the source's role. */
+abstract class SimConnection implements SourceConnection, SourceControl {
     private static final long KEY_BYTES = 100;
 
-    private final SimSource source;
-    private final SourceStore data;
-    private final Choice choice;
-    private final long process;
-    private boolean isBroken;
+    private final SimCluster caller;
+    private final SourceQuirks quirks;
+    boolean isClosed;
 
     /** The revision of a snapshot that the source had compacted when it was read, or 0. */
     private long outdatedCopy;
 
-    /** The log's end at the latest linearizable read, or 0 before the first. */
-    private long indexAtRead;
-
-    /** The outdated index that the status shows until the next read, or 0 if it is current. */
-    private long lateIndex;
-
-    SimConnection(SimSource source) {
-        this.source = source;
-        data = source.current();
-        choice = source.choice;
-        process = source.process;
-        isBroken = source.cluster.now() < source.downUntilNanos;
+    SimConnection(SimCluster caller, SourceQuirks quirks) {
+        this.caller = caller;
+        this.quirks = quirks;
     }
 
-    <T> CompletableFuture<T> call(Supplier<T> handler) {
-        CompletableFuture<T> response = new CompletableFuture<>();
-        source.cluster.after(source.delayNanos(), () -> respond(response, handler));
-        return response;
-    }
+    /** Answers from the process's own state, which may be stale. */
+    abstract <T> CompletableFuture<T> ask(Supplier<T> handler);
 
-    private <T> void respond(CompletableFuture<T> response, Supplier<T> handler) {
-        try {
-            isBroken |= source.fails();
-            if (isEnded()) {
-                throw StandbyException.failed("the connection is broken");
-            }
-            T result = handler.get();
-            source.cluster.after(source.delayNanos(), () -> response.complete(result));
-        } catch (StandbyException failure) {
-            response.completeExceptionally(failure);
-        }
-    }
+    /** Answers after a linearizable read of the source's own log. */
+    abstract <T> CompletableFuture<T> askLatest(Supplier<T> handler);
 
-    private boolean isEnded() {
-        return isBroken || process != source.process;
-    }
+    /** Runs {@code watch} once the process has this revision, or the connection has ended. */
+    abstract void awaitRevision(long revision, Runnable watch);
 
-    @Override
-    public CompletableFuture<Position> position() {
-        return call(() -> {
-            lateIndex = source.lateStatus.happens(source.lateStatusRate) ? indexAtRead : 0;
-            indexAtRead = data.index;
-            return new Position(data.clusterId, data.store.revision());
-        });
-    }
+    abstract boolean isEnded();
 
-    @Override
-    public CompletableFuture<LogEnd> logEnd() {
-        return call(() -> new LogEnd(data.term, lateIndex > 0 ? lateIndex : data.index));
+    abstract Database database();
+
+    /** Encodes the process's store. */
+    abstract Bytes image();
+
+    final Store store() {
+        return database().store();
     }
 
     @Override
     public CompletableFuture<Long> count(KeyRange keyRange, long revision) {
-        return call(() -> {
-            long count = range(keyRange, revision).count();
+        return ask(() -> {
+            long count = range(keyRange, revision).size();
             if (outdatedCopy > 0 && keyRange.equals(KeyRange.ALL)) {
-                source.cluster.count("watch continued a compacted copy");
+                caller.count("watch continued a compacted copy");
                 outdatedCopy = 0;
             }
             return count;
@@ -97,26 +71,22 @@ final class SimConnection implements SourceConnection {
 
     @Override
     public CompletableFuture<List<KeyValue>> read(KeyRange keyRange, long revision, int limit) {
-        return call(() -> range(keyRange, revision).limit(limit).toList());
+        return ask(() -> range(keyRange, revision).stream().limit(limit).toList());
     }
 
-    private Stream<KeyValue> range(KeyRange keyRange, long revision) {
-        requireKept(revision);
-        if (revision > data.store.revision()) {
-            throw StandbyException.failed("revision " + revision + " is in the future");
+    private List<KeyValue> range(KeyRange keyRange, long revision) {
+        Result result = store().range(Range.of(keyRange).at(revision));
+        if (result instanceof Result.RangeResult found) {
+            return found.kvs();
         }
-        return data.keysAt(revision).stream().filter(kv -> keyRange.contains(kv.key()));
-    }
-
-    private void requireKept(long revision) {
-        if (revision < data.store.compactRevision()) {
-            throw new StandbyException(Kind.COMPACTED, "revision " + revision + " is compacted");
-        }
+        throw new StandbyException(
+                revision > store().revision() ? Kind.FAILED : Kind.COMPACTED,
+                "revision " + revision + " is refused as " + result);
     }
 
     @Override
     public CompletableFuture<Long> compactRevisionAbove(long compacted) {
-        return call(data.store::compactRevision);
+        return ask(() -> store().compactRevision());
     }
 
     @Override
@@ -126,77 +96,75 @@ final class SimConnection implements SourceConnection {
 
     @Override
     public CompletableFuture<Costs> costs() {
-        return call(() -> new Costs(source.revisionsPerPass, KEY_BYTES * data.store.keys()));
+        return ask(() -> new Costs(quirks.revisionsPerPass(), KEY_BYTES * store().keys()));
     }
 
     @Override
     public Spool newSpool() {
-        return new SimSpool(source.cluster::count, source.spoolBytesMax);
+        return new SimSpool(caller::count, quirks.spoolBytesMax());
     }
 
     @Override
     public CompletableFuture<List<Long>> leases() {
-        return call(() -> List.copyOf(data.metadata.getLast().leaseTtls().keySet()));
+        return ask(() -> List.copyOf(Contents.leaseTtlsOf(store()).keySet()));
     }
 
     @Override
     public CompletableFuture<Long> leaseTtl(long id) {
-        return call(() -> data.metadata.getLast().leaseTtls().getOrDefault(id, 0L));
+        return ask(() -> Contents.leaseTtlsOf(store()).getOrDefault(id, 0L));
     }
 
-    /** etcd 3.4 has no auth revision to ask for. */
     @Override
     public CompletableFuture<AuthVersion> authVersion(boolean wasEnabled) {
-        return call(() ->
-                source.hasExactAuthVersion
-                        ? new AuthVersion(Long.toString(data.auth.revision()), true)
-                        : AuthVersion.digestOf(data.auth.state()));
+        return askLatest(() ->
+                quirks.hasExactAuthVersion()
+                        ? new AuthVersion(Long.toString(database().auth().revision()), true)
+                        : AuthVersion.digestOf(database().auth().state()));
     }
 
     @Override
     public CompletableFuture<Boolean> isAuthEnabled() {
-        return call(data.auth::isEnabled);
+        return askLatest(() -> database().auth().isEnabled());
     }
 
     @Override
     public CompletableFuture<AuthStore.State> readAuth() {
-        return call(data.auth::state);
+        return ask(() -> database().auth().state());
     }
 
     @Override
     public CompletableFuture<Snapshot> snapshot() {
-        return call(() -> new SimSnapshot(data.snapshot(source.dropsDeletes)))
-                .thenCompose(this::download);
+        return ask(SimSnapshot::new);
     }
 
-    private CompletableFuture<Snapshot> download(Snapshot snapshot) {
-        CompletableFuture<Snapshot> downloaded = new CompletableFuture<>();
-        source.cluster.after(source.downloadNanos(), () -> downloaded.complete(snapshot));
-        return downloaded;
+    @Override
+    public CompletableFuture<String> findUnsafeMember() {
+        return ask(() -> "");
+    }
+
+    @Override
+    public CompletableFuture<Long> leaseSecondsLeft(long id) {
+        return ask(() -> -1L);
     }
 
     @Override
     public SourceControl control() {
-        return new SimControl(this, source, data);
+        return this;
     }
 
     @Override
     public void close() {
-        isBroken = true;
+        isClosed = true;
     }
 
     private final class SimSnapshot implements Snapshot {
-        private final long revision = data.store.revision();
-        private Bytes unread;
-
-        SimSnapshot(Bytes contents) {
-            unread = contents;
-        }
+        private final long revision = store().revision();
+        private Bytes unread = image();
 
         @Override
         public CompletableFuture<Bytes> next() {
-            return call(() -> {
-                int size = (int) Math.min(unread.size(), choice.spread(64, 16 << 10));
+            return ask(() -> {
+                int size = (int) Math.min(unread.size(), caller.choice.spread(64, 16 << 10));
                 Bytes piece = unread.slice(0, size);
                 unread = unread.slice(size, unread.size());
                 return piece;
@@ -205,8 +173,8 @@ final class SimConnection implements SourceConnection {
 
         @Override
         public void close() {
-            if (data.store.compactRevision() > revision + 1) {
-                source.cluster.count("compaction past a copy in progress");
+            if (!isEnded() && store().compactRevision() > revision + 1) {
+                caller.count("compaction past a copy in progress");
                 outdatedCopy = revision;
             }
         }
@@ -222,68 +190,67 @@ final class SimConnection implements SourceConnection {
             this.inFragments = inFragments;
         }
 
+        /** Waits outside a call, because a watch has no timeout. */
         @Override
         public CompletableFuture<Events> next() {
-            CompletableFuture<Events> response = new CompletableFuture<>();
-            if (source.fails() && choice.happens(0.3)) {
-                source.cluster.count("silent watch");
-            } else {
-                source.cluster.after(source.delayNanos(), () -> poll(response));
-            }
-            return response;
+            CompletableFuture<Void> hasNews = new CompletableFuture<>();
+            awaitRevision(unsent.isEmpty() ? nextRevision : 0, () -> hasNews.complete(null));
+            return hasNews.thenCompose(_ -> ask(this::take))
+                    .thenCompose(taken ->
+                            taken.events().hasNext()
+                                    ? CompletableFuture.completedFuture(taken)
+                                    : next());
         }
 
         @Override
         public void cancel() {
-            if (source.revisionsPerPass > 0
+            if (quirks.revisionsPerPass() > 0
                     && !isEnded()
-                    && nextRevision >= data.store.compactRevision()
-                    && data.store.revision() - nextRevision >= 3L * source.revisionsPerPass) {
-                source.cluster.count("watch given up for a copy");
+                    && nextRevision >= store().compactRevision()
+                    && store().revision() - nextRevision >= 3L * quirks.revisionsPerPass()) {
+                caller.count("watch given up for a copy");
             }
         }
 
-        private void poll(CompletableFuture<Events> response) {
-            if (unsent.isEmpty()) {
-                collect();
-            }
-            if (unsent.isEmpty() && !isEnded() && nextRevision > data.store.revision()) {
-                source.waitingWatches.add(() -> poll(response));
-            } else {
-                respond(response, this::take);
-            }
-        }
-
+        /** Reads some whole revisions. */
         private void collect() {
-            long wanted = choice.spread(1, 100);
-            while (nextRevision >= data.store.compactRevision()
-                    && nextRevision <= data.store.revision()
-                    && unsent.size() < wanted) {
-                unsent.addAll(data.eventsAt(nextRevision++));
-                if (source.dropsDeletes && unsent.removeIf(data::isCompactedDelete)) {
-                    source.cluster.count("deletes dropped from a watch");
+            ResumedWatch watch = new ResumedWatch(SimConnection.this::store, nextRevision).end();
+            if (watch.isCompacted()) {
+                throw new StandbyException(
+                        Kind.COMPACTED, "revision " + nextRevision + " is compacted");
+            }
+            long wanted = caller.choice.spread(1, 100);
+            nextRevision = Math.max(nextRevision, store().revision() + 1);
+            for (Event event : watch.events()) {
+                long revision = event.kv().modRevision();
+                if (unsent.size() >= wanted && revision > unsent.getLast().modRevision()) {
+                    nextRevision = revision;
+                    break;
                 }
+                unsent.add(event.kv());
+            }
+            if (unsent.removeIf(event -> quirks.drops(event, store()))) {
+                caller.count("deletes dropped from a watch");
             }
         }
 
         private Events take() {
             if (unsent.isEmpty()) {
-                requireKept(nextRevision);
+                collect();
             }
-            if (!inFragments && unsent.size() > source.responseEventsMax) {
-                source.cluster.count("response too large");
+            if (!inFragments && unsent.size() > quirks.responseEventsMax()) {
+                caller.count("response too large");
                 throw new StandbyException(Kind.UNWATCHABLE, "the response is too large");
             }
-            int size =
-                    inFragments
-                            ? Math.min(unsent.size(), (int) choice.spread(1, 20))
-                            : unsent.size();
-            List<KeyValue> events = List.copyOf(unsent.subList(0, size));
-            unsent.subList(0, size).clear();
+            List<KeyValue> events =
+                    unsent.stream()
+                            .limit(inFragments ? caller.choice.spread(1, 20) : unsent.size())
+                            .toList();
+            unsent.subList(0, events.size()).clear();
             if (!unsent.isEmpty()) {
-                source.cluster.count("fragment of a response");
+                caller.count("fragment of a response");
             }
-            long revision = data.store.revision();
+            long revision = store().revision();
             boolean isReplayed = !events.isEmpty() && events.getFirst().modRevision() < revision;
             return new Events(events.iterator(), !unsent.isEmpty(), isReplayed ? revision : 0);
         }

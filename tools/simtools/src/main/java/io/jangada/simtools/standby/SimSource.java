@@ -2,8 +2,7 @@ package io.jangada.simtools.standby;
 
 import io.jangada.kv.Compact;
 import io.jangada.sim.chance.Choice;
-import io.jangada.sim.world.Cluster;
-import io.jangada.standby.source.SourceConnection;
+import io.jangada.sim.internal.cluster.SimRun;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -25,26 +24,15 @@ final class SimSource {
 
     private static final long OLD_LOG_INDEX = 1_000_000;
 
-    final Cluster<?> cluster;
+    final SimRun run;
     final Choice choice;
+    final SourceQuirks quirks;
     final SourceStore original = new SourceStore(1, 5, OLD_LOG_INDEX);
-    final boolean dropsDeletes;
-    final boolean hasExactAuthVersion;
+    SourceStore current = original;
 
-    /** The most events that a response may have. */
-    final long responseEventsMax;
-
-    /** Decides when the status is published later than a read shows the store. */
-    final Choice lateStatus;
-
+    /** How often the status is published later than a read shows the store. */
     final double lateStatusRate;
 
-    /** See {@link SourceConnection.Costs#revisionsPerPass}. */
-    final int revisionsPerPass;
-
-    final long spoolBytesMax;
-
-    private final Choice downloads;
     private final long downloadNanosMax;
     private final long pauseNanos;
     private final double compactions;
@@ -62,22 +50,16 @@ final class SimSource {
     /** Whether someone has cleared a standby's alarm, so that writes may have passed its fence. */
     boolean wasDisarmed;
 
-    SimSource(Cluster<?> cluster) {
-        this.cluster = cluster;
-        choice = cluster.choice("source", 0);
-        dropsDeletes = choice.happens(0.7);
-        hasExactAuthVersion = choice.happens(0.5);
-        responseEventsMax = choice.happens(0.5) ? choice.between(10, 60) : Long.MAX_VALUE;
+    SimSource(SimRun run) {
+        this.run = run;
+        choice = run.choice("source");
+        quirks = SourceQuirks.ofEtcd(choice);
         pauseNanos = choice.spread(100_000_000, 1_500_000_000);
         compactions = choice.logUniform(0.005, 0.3);
         failures = choice.logUniform(0.0005, 0.02);
-        lateStatus = cluster.choice("late status", 0);
-        lateStatusRate = lateStatus.happens(0.3) ? 0.3 : 0;
-        downloads = cluster.choice("downloads", 0);
-        downloadNanosMax = downloads.happens(0.5) ? 8_000_000_000L : 1_000_000;
-        revisionsPerPass = downloads.happens(0.5) ? (int) downloads.between(1, 4) : 0;
-        spoolBytesMax = downloads.happens(0.3) ? downloads.spread(256, 8 << 10) : Long.MAX_VALUE;
-        writer = new SourceWriter(original, choice, "");
+        lateStatusRate = choice.happens(0.3) ? 0.3 : 0;
+        downloadNanosMax = choice.happens(0.5) ? 8_000_000_000L : 1_000_000;
+        writer = new SourceWriter(original::store, original::apply, choice, "");
         writer.writePermanentKey();
         for (long left = choice.spread(1, 60); left > 0; left--) {
             writer.write();
@@ -85,12 +67,8 @@ final class SimSource {
         act();
     }
 
-    SourceStore current() {
-        return writer.source();
-    }
-
     boolean isReplaced() {
-        return !current().equals(original);
+        return !current.equals(original);
     }
 
     /** Draws whether a call meets a fault. */
@@ -104,7 +82,7 @@ final class SimSource {
 
     /** Draws how long a snapshot travels, while the clients write and compact. */
     long downloadNanos() {
-        return downloads.between(0, downloadNanosMax);
+        return choice.between(0, downloadNanosMax);
     }
 
     private void act() {
@@ -112,16 +90,16 @@ final class SimSource {
             return;
         }
         if (choice.happens(failures)) {
-            cluster.count("outage of the source");
-            downUntilNanos = cluster.now() + choice.spread(10_000_000, 8_000_000_000L);
-            current().term++;
+            run.count("outage of the source");
+            downUntilNanos = run.now() + choice.spread(10_000_000, 8_000_000_000L);
+            current.term++;
             restart();
         }
-        boolean takesWrites = current().fences.isEmpty();
+        boolean takesWrites = current.fences.isEmpty();
         if (takesWrites && choice.happens(compactions / 2)) {
             // A watch that has everything else then meets the deletes of the compact revision.
-            current().apply(writer.transaction());
-            current().apply(new Compact(current().store.revision()));
+            writer.apply(writer.transaction());
+            writer.apply(new Compact(current.store().revision()));
             wakeWatches();
         } else if (takesWrites) {
             for (long left = choice.spread(1, 4); left > 0; left--) {
@@ -132,25 +110,25 @@ final class SimSource {
             }
             wakeWatches();
         }
-        cluster.after(choice.between(0, 2 * pauseNanos), this::act);
+        run.after(choice.between(0, 2 * pauseNanos), this::act);
     }
 
     /**
      * Raises an alarm. A retry may arrive much later, and an operator may clear the alarm by hand.
      */
-    void raiseFence(SourceStore data, long id) {
-        data.fences.add(id);
+    boolean raiseFence(SourceStore data, long id) {
         if (!isHealed && choice.happens(0.2)) {
-            cluster.after(choice.between(0, 5_000_000_000L), () -> data.fences.add(id));
+            run.after(choice.between(0, 5_000_000_000L), () -> data.fences.add(id));
         }
         if (!isHealed && choice.happens(0.25)) {
-            cluster.after(choice.spread(1_000_000, 3_000_000_000L), () -> disarm(data));
+            run.after(choice.spread(1_000_000, 3_000_000_000L), () -> disarm(data));
         }
+        return data.fences.add(id);
     }
 
     private void disarm(SourceStore data) {
         if (!isHealed && !data.fences.isEmpty()) {
-            cluster.count("fence disarmed");
+            run.count("fence disarmed");
             wasDisarmed = true;
             data.fences.clear();
             writer.write();
@@ -166,20 +144,20 @@ final class SimSource {
     private void wakeWatches() {
         List<Runnable> woken = List.copyOf(waitingWatches);
         waitingWatches.clear();
-        woken.forEach(watch -> cluster.after(delayNanos(), watch));
+        woken.forEach(Runnable::run);
     }
 
     /** Ends the faults, and the writes with a change that no watch carries. */
     void heal() {
         isHealed = true;
         downUntilNanos = 0;
-        if (current().fences.isEmpty()) {
+        if (current.fences.isEmpty()) {
             writer.changePassword();
         }
     }
 
     void suffer(Accident accident) {
-        cluster.count("accident: " + accident.name().toLowerCase(Locale.ROOT).replace('_', ' '));
+        run.count("accident: " + accident.name().toLowerCase(Locale.ROOT).replace('_', ' '));
         boolean isTwin = accident == Accident.TWIN || accident == Accident.COMPACTED_TWIN;
         SourceStore next =
                 new SourceStore(
@@ -190,17 +168,18 @@ final class SimSource {
             int lost = (int) choice.spread(1, original.commands.size() + 1L);
             original.commands.subList(0, original.commands.size() - lost).forEach(next::apply);
         }
-        writer = new SourceWriter(next, choice, "other/");
+        current = next;
+        writer = new SourceWriter(next::store, next::apply, choice, "other/");
         writer.writePermanentKey();
         boolean compacts =
                 accident == Accident.RESTORE_WITH_BUMP || accident == Accident.COMPACTED_TWIN;
         if (compacts || choice.happens(0.7)) {
-            while (next.store.revision() <= original.store.revision() + 1) {
+            while (next.store().revision() <= original.store().revision() + 1) {
                 writer.write();
             }
         }
         if (compacts) {
-            next.apply(new Compact(next.store.revision()));
+            writer.apply(new Compact(next.store().revision()));
         }
         restart();
     }

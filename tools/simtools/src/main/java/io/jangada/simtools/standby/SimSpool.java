@@ -10,13 +10,13 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /** A spool in memory, which may be small enough to fill. */
-public final class SimSpool implements Spool {
+final class SimSpool implements Spool {
     private final Consumer<String> coverage;
     private final long bytesMax;
     private final Queue<Bytes> chunks = new ArrayDeque<>();
     private long bytes;
 
-    public SimSpool(Consumer<String> coverage, long bytesMax) {
+    SimSpool(Consumer<String> coverage, long bytesMax) {
         this.coverage = coverage;
         this.bytesMax = bytesMax;
     }

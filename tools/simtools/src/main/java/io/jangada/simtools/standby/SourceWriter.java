@@ -1,5 +1,7 @@
 package io.jangada.simtools.standby;
 
+import io.jangada.database.Commands;
+import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
@@ -13,51 +15,69 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
+import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Permission;
+import io.jangada.kv.store.Store;
+import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * The clients of a source.
+ * Draws changes of keys, leases and users.
  *
+ * @param log takes the commands, which have root's rights
  * @param prefix starts the name of each key, user and role
  */
-record SourceWriter(SourceStore source, Choice choice, String prefix) {
+record SourceWriter(Supplier<Store> store, Consumer<Bytes> log, Choice choice, String prefix) {
     private static final int KEYS = 12;
     private static final int BULK_KEYS_MAX = 80;
 
     /** Writes a key that is never deleted, by which the standby can recognize this source. */
     void writePermanentKey() {
-        source.apply(Put.of(Key.of(prefix + "permanent"), Value.of(prefix)));
-        source.apply(new AuthCommand.AddUser(prefix + "admin", "hash"));
-        source.apply(new AuthCommand.AddUser(AuthStore.ROOT, "hash"));
-        source.apply(new AuthCommand.GrantRole(AuthStore.ROOT, AuthStore.ROOT));
+        apply(Put.of(Key.of(prefix + "permanent"), Value.of(prefix)));
+        apply(new AuthCommand.AddUser(prefix + "admin", "hash"));
+        apply(new AuthCommand.AddUser(AuthStore.ROOT, "hash"));
+        apply(new AuthCommand.GrantRole(AuthStore.ROOT, AuthStore.ROOT));
+    }
+
+    void apply(Command command) {
+        log.accept(Commands.encode(Caller.MEMBER, command, Long.MAX_VALUE));
+    }
+
+    void apply(AuthCommand command) {
+        log.accept(Commands.withCaller(Caller.MEMBER, Commands.encode(command)));
+    }
+
+    private long number() {
+        return choice.between(1, Integer.MAX_VALUE);
     }
 
     void write() {
         switch (choice.below(24)) {
-            case 0, 1 -> source.apply(transaction());
-            case 2, 10 -> source.apply(overlappingTransaction(2));
+            case 0, 1 -> apply(transaction());
+            case 2, 10 -> apply(overlappingTransaction(2));
             case 11 -> grantAgain();
-            case 3 -> source.apply(new DeleteRange(KeyRange.of(key(choice.below(KEYS))), false));
+            case 3 -> apply(new DeleteRange(KeyRange.of(key(choice.below(KEYS))), false));
             case 4 -> writeInBulk();
-            case 5, 6 -> source.apply(new LeaseGrant(source.index, choice.between(4, 600)));
-            case 7, 8 -> source.apply(new LeaseRevoke(lease(), 0));
-            case 9, 12, 13 -> source.apply(authChange());
-            default -> source.apply(put(key(choice.below(KEYS))));
+            case 5, 6 -> apply(new LeaseGrant(number(), choice.between(4, 600)));
+            case 7, 8 -> apply(new LeaseRevoke(lease(), 0));
+            case 9, 12, 13 -> apply(authChange());
+            default -> apply(put(key(choice.below(KEYS))));
         }
     }
 
     /** Compacts at the head in half of the calls. */
     void compact() {
         long behind = choice.happens(0.5) ? 0 : choice.spread(1, 40);
-        source.apply(new Compact(Math.max(1, source.store.revision() - behind)));
+        apply(new Compact(Math.max(1, store.get().revision() - behind)));
     }
 
     void changePassword() {
-        source.apply(new AuthCommand.ChangePassword(prefix + "admin", "hash" + source.index));
+        apply(new AuthCommand.ChangePassword(prefix + "admin", "hash" + number()));
     }
 
     /** Puts and deletes that are not in the order of their keys. */
@@ -91,25 +111,25 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
     private void grantAgain() {
         long id = lease();
         if (id != 0) {
-            source.apply(new LeaseRevoke(id, 0));
-            source.apply(new LeaseGrant(id, choice.between(4, 600)));
+            apply(new LeaseRevoke(id, 0));
+            apply(new LeaseGrant(id, choice.between(4, 600)));
         }
     }
 
     private void writeInBulk() {
         if (choice.happens(0.6)) {
-            source.apply(new DeleteRange(KeyRange.prefix(Key.of(prefix + "bulk/")), false));
+            apply(new DeleteRange(KeyRange.prefix(Key.of(prefix + "bulk/")), false));
             return;
         }
         List<Operation> puts = new ArrayList<>();
         for (long left = choice.spread(2, BULK_KEYS_MAX); left > 0; left--) {
             puts.add(Put.of(Key.of(prefix + "bulk/" + left), Value.of("b")));
         }
-        source.apply(new Txn(List.of(), puts, List.of()));
+        apply(new Txn(List.of(), puts, List.of()));
     }
 
     private Put put(Key key) {
-        Value value = Value.of(source.index + "v".repeat((int) choice.spread(1, 200)));
+        Value value = Value.of(number() + "v".repeat((int) choice.spread(1, 200)));
         return new Put(key, value, choice.happens(0.3) ? lease() : 0, false, false, false);
     }
 
@@ -118,7 +138,7 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
     }
 
     private long lease() {
-        List<Lease> leases = source.store.leases();
+        List<Lease> leases = store.get().leases();
         return leases.isEmpty() ? 0 : leases.get(choice.below(leases.size())).id();
     }
 
@@ -126,7 +146,7 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
         String user = prefix + "user" + choice.below(2);
         String role = prefix + "role";
         return switch (choice.below(14)) {
-            case 0, 1 -> new AuthCommand.AddUser(user, "hash" + source.index);
+            case 0, 1 -> new AuthCommand.AddUser(user, "hash" + number());
             case 2 -> new AuthCommand.DeleteUser(user);
             case 3 -> new AuthCommand.AddRole(role);
             case 4, 6 -> new AuthCommand.GrantRole(user, role);
@@ -139,7 +159,7 @@ record SourceWriter(SourceStore source, Choice choice, String prefix) {
                             role,
                             new Permission(
                                     KeyRange.of(key(choice.below(3))), Permission.Type.READWRITE));
-            default -> new AuthCommand.ChangePassword(user, "hash" + source.index);
+            default -> new AuthCommand.ChangePassword(user, "hash" + number());
         };
     }
 }

@@ -2,7 +2,6 @@ package io.jangada.simtools.standby;
 
 import io.jangada.raft.ServerId;
 import io.jangada.sim.internal.world.HealingGoal;
-import io.jangada.simtools.standby.SourceStore.Metadata;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.state.StandbyState.Phase;
 
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * SB7: once the faults end, the standby catches up or says that it has stopped, and is promoted.
@@ -43,18 +41,20 @@ final class StandbyGoal implements HealingGoal {
 
     @Override
     public @Nullable String missing(List<ServerId> participants) {
-        List<StandbyProcess> members =
-                participants.stream().map(load.processes::get).filter(Objects::nonNull).toList();
+        List<StandbyMember> members =
+                load.members.stream()
+                        .filter(each -> participants.contains(each.process().id()))
+                        .toList();
         if (members.size() < participants.size()) {
             return "all members run";
         }
-        boolean isReplaced = load.source().isReplaced();
-        if (!load.oracle().isPromoted) {
+        boolean isReplaced = load.source.isReplaced();
+        if (!load.oracle.isPromoted) {
             isSettled |=
                     isReplaced
                             ? members.stream().anyMatch(StandbyGoal::saysStopped)
                             : members.stream().allMatch(this::hasCaughtUp)
-                                    && load.source().original.fences.isEmpty();
+                                    && load.source.original.fences.isEmpty();
             if (isSettled && isAttemptDue()) {
                 load.promote(isReplaced || forces);
             }
@@ -77,45 +77,50 @@ final class StandbyGoal implements HealingGoal {
             return "all members are promoted";
         }
         if (!isReplaced
-                && members.stream()
-                        .noneMatch(
-                                member -> member.leaderTerm() != 0 && member.isDayAfterPromotion())
+                && load.leaders().stream().noneMatch(this::isDayAfterPromotion)
                 && !members.stream().allMatch(this::reportsLateWrites)) {
             return "the promoted cluster reports the old source's revision %d: %s"
                     .formatted(
-                            load.source().original.store.revision(),
+                            load.source.original.store().revision(),
                             members.stream().map(member -> member.follower().status()).toList());
         }
-        return members.stream().anyMatch(member -> load.oracle().hasPieces(member.records()))
+        return members.stream().anyMatch(load.oracle::hasPieces)
                 ? "no piece of a transfer is left"
                 : null;
     }
 
-    private boolean reportsLateWrites(StandbyProcess member) {
+    /** A promoted cluster watches its old source for a day, by its leader's clock. */
+    private boolean isDayAfterPromotion(StandbyMember leader) {
+        long nowMillis = load.wallClock(leader.process()).toEpochMilli();
+        return nowMillis - leader.machine.state().promotion().timeMillis()
+                >= Duration.ofDays(1).toMillis();
+    }
+
+    private boolean reportsLateWrites(StandbyMember member) {
         StandbyStatus status = member.follower().status();
-        long last = load.source().original.store.revision();
+        long last = load.source.original.store().revision();
         return last == status.revision()
                 || (status.sourceRevision() == last && !status.problem().isEmpty());
     }
 
     private boolean isAttemptDue() {
-        boolean isDue = load.cluster().now() >= nextAttemptNanos;
-        nextAttemptNanos = isDue ? load.cluster().now() + RETRY_NANOS : nextAttemptNanos;
+        boolean isDue = load.world.now() >= nextAttemptNanos;
+        nextAttemptNanos = isDue ? load.world.now() + RETRY_NANOS : nextAttemptNanos;
         return isDue;
     }
 
-    private static boolean saysStopped(StandbyProcess member) {
+    private static boolean saysStopped(StandbyMember member) {
         return member.follower().status().state() == StandbyStatus.State.STOPPED;
     }
 
-    private boolean hasCaughtUp(StandbyProcess member) {
-        SourceStore source = load.source().original;
-        Metadata wanted = source.metadata.getLast();
-        Metadata held = Metadata.of(member.machine.store(), member.machine.auth());
+    private boolean hasCaughtUp(StandbyMember member) {
+        SourceStore source = load.source.original;
+        Contents wanted = source.history.getLast();
+        Contents held = Contents.of(member.database);
         return held.revision() == wanted.revision()
                 && held.leaseTtls().equals(wanted.leaseTtls())
                 && Math.max(1, member.machine.store().compactRevision())
-                        == Math.max(1, source.store.compactRevision())
-                && (!load.source().hasExactAuthVersion || held.auth().equals(wanted.auth()));
+                        == Math.max(1, source.store().compactRevision())
+                && (!load.source.quirks.hasExactAuthVersion() || held.auth().equals(wanted.auth()));
     }
 }

@@ -4,6 +4,9 @@ import io.jangada.database.DurableDatabase;
 import io.jangada.kv.Result;
 import io.jangada.kv.store.ResultBudget;
 import io.jangada.node.Outcome;
+import io.jangada.node.ReadMode;
+import io.jangada.node.ReadOutcome;
+import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Standing;
@@ -15,19 +18,19 @@ import io.jangada.standby.follow.FollowContext;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.follow.StandbyHost;
-import io.jangada.standby.source.Source;
+import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyMachine;
 
 import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
-import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BiConsumer;
 
-/** One process of a member that can follow a source, assembled as the server does it. */
-public abstract class StandbyMember implements EngineDatabase.Checker, StandbyHost {
+/** One process of a member of a {@link SimCluster}, assembled as the server does it. */
+final class StandbyMember implements EngineDatabase.Checker, StandbyHost {
     /** Longer than any run, so that a missing wake-up shows. */
     private static final long IDLE_NANOS_MAX = Duration.ofDays(1).toNanos();
 
@@ -38,61 +41,132 @@ public abstract class StandbyMember implements EngineDatabase.Checker, StandbyHo
             SourceFollower follower,
             SourceReadBarrier barrier) {}
 
-    public final DurableDatabase database;
-    public final StandbyMachine machine;
+    final DurableDatabase database;
+    final StandbyMachine machine;
+    private final SimCluster cluster;
     private final BackupShadow backup;
+    private final List<Runnable> waitingWatches = new ArrayList<>();
     private @Nullable Agents agents;
 
-    protected StandbyMember(DurableDatabase database) {
+    StandbyMember(SimCluster cluster, DurableDatabase database) {
+        this.cluster = cluster;
         this.database = database;
         this.machine = new StandbyMachine(database);
         this.backup = new BackupShadow(database);
     }
 
-    protected final void startAgents(
-            HostProcess<Result> process,
-            Source source,
-            InstantSource wallClock,
-            Choice choice,
-            int pieceBytes) {
+    @Override
+    public void onStarted(HostProcess<Result> process) {
+        Choice choice = cluster.choice;
         var context =
                 new FollowContext(
                         this,
                         machine,
-                        source,
+                        cluster,
                         process::clockNanos,
-                        wallClock,
+                        () -> cluster.wallClock(process),
                         choice::bits,
-                        pieceBytes);
+                        cluster.pieceBytes);
         var followerThread = new SimThread(process, choice, () -> doWork(follower()));
         var barrierThread = new SimThread(process, choice, () -> doWork(barrier()));
         var follower = new SourceFollower(context, followerThread::wake);
         var barrier = new SourceReadBarrier(context, barrierThread::wake);
         agents = new Agents(process, followerThread, follower, barrier);
+        cluster.members.add(this);
         followerThread.wake();
+    }
+
+    @Override
+    public void onCrashed() {
+        cluster.members.remove(this);
     }
 
     private static long doWork(Agent agent) {
         return agent.doWork() ? 0 : agent.patience(IDLE_NANOS_MAX);
     }
 
-    public final HostProcess<Result> process() {
+    HostProcess<Result> process() {
         return Objects.requireNonNull(agents).process;
     }
 
-    public final SourceFollower follower() {
+    SourceFollower follower() {
         return Objects.requireNonNull(agents).follower;
     }
 
-    public final SourceReadBarrier barrier() {
+    SourceReadBarrier barrier() {
         return Objects.requireNonNull(agents).barrier;
     }
 
+    Member<Result> member() {
+        return process().member();
+    }
+
+    boolean isRunning() {
+        return cluster.members.contains(this);
+    }
+
+    /** Runs {@code work} in this process, unless that ends first. */
+    void execute(Runnable work) {
+        process().after(1, work);
+    }
+
+    void afterNextBatch(Runnable watch) {
+        waitingWatches.add(watch);
+    }
+
+    /** Whether the cluster is a standby, or about to become one. */
+    boolean hasSource() {
+        return machine.state().isStandby()
+                || (!cluster.configured().isEmpty() && machine.isUnused());
+    }
+
+    /** Fails as the server does without a copy. */
+    void requireCopy() {
+        if (hasSource() && !machine.state().hasCopy()) {
+            throw StandbyException.failed("this standby has no copy yet");
+        }
+    }
+
+    /** Completes after a linearizable read of this cluster's own log. */
+    CompletableFuture<Void> readLog() {
+        return member().read(ReadMode.READ_INDEX)
+                .thenCompose(outcome ->
+                        resume(outcome instanceof ReadOutcome.Ready ? null : "no read index"));
+    }
+
+    /** Completes after a client's linearizable read, for which a standby asks its source. */
+    CompletableFuture<Void> read() {
+        return readLog()
+                .thenCompose(_ -> {
+                    requireCopy();
+                    var failure = new CompletableFuture<@Nullable String>();
+                    if (hasSource()) {
+                        barrier().await(failure::complete);
+                    } else {
+                        failure.complete(null);
+                    }
+                    return failure.thenCompose(this::resume);
+                });
+    }
+
+    private CompletableFuture<Void> resume(@Nullable String failure) {
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        execute(
+                failure == null
+                        ? () -> resumed.complete(null)
+                        : () -> resumed.completeExceptionally(StandbyException.failed(failure)));
+        return resumed;
+    }
+
+    @Override
+    public Result apply(long index, Bytes command) {
+        return cluster.apply(this, index, command);
+    }
+
     /** Applies a command, and reports what a backup of this member would restore wrongly. */
-    protected final Result applyWithBackup(
-            BiConsumer<String, String> violations, long index, Bytes command) {
+    Result applyWithBackup(long index, Bytes command) {
         return backup.apply(
-                violations,
+                cluster.world::report,
                 index,
                 command,
                 () -> machine.apply(index, command, ResultBudget.unlimited()));
@@ -104,6 +178,8 @@ public abstract class StandbyMember implements EngineDatabase.Checker, StandbyHo
             agents.followerThread.wake();
             agents.barrier.onApplied();
         }
+        waitingWatches.forEach(this::execute);
+        waitingWatches.clear();
     }
 
     @Override
@@ -114,13 +190,13 @@ public abstract class StandbyMember implements EngineDatabase.Checker, StandbyHo
 
     @Override
     public long leaderTerm() {
-        var status = process().member().status();
+        var status = member().status();
         return status.role() == Standing.LEADER ? status.currentTerm() : 0;
     }
 
     @Override
     public int clusterVersion() {
-        return process().member().clusterVersion();
+        return member().clusterVersion();
     }
 
     @Override
@@ -129,7 +205,17 @@ public abstract class StandbyMember implements EngineDatabase.Checker, StandbyHo
     }
 
     @Override
+    public long clusterId() {
+        return cluster.id;
+    }
+
+    @Override
+    public String clientUrls() {
+        return cluster.name;
+    }
+
+    @Override
     public CompletableFuture<Outcome<Result>> propose(Bytes command) {
-        return process().member().propose(command);
+        return member().propose(command);
     }
 }

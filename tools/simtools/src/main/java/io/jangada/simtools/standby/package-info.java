@@ -1,6 +1,6 @@
 /**
- * Runs a real standby cluster under the simulator's faults, against a model of its source. Start
- * with {@link io.jangada.simtools.standby.StandbySimulation}.
+ * Runs real standbys: against a model of etcd in {@link io.jangada.simtools.standby.StandbyLoad},
+ * and as two clusters that swap their roles in {@link io.jangada.simtools.standby.PairOperator}.
  */
 @NullMarked
 package io.jangada.simtools.standby;

@@ -8,8 +8,8 @@ import io.jangada.simtools.kubernetes.ReleaseOperator;
 import io.jangada.simtools.locks.LockLoad;
 import io.jangada.simtools.operator.Operator;
 import io.jangada.simtools.seed.SeedRunner;
+import io.jangada.simtools.standby.PairOperator;
 import io.jangada.simtools.standby.StandbyLoad;
-import io.jangada.simtools.switchover.PairOperator;
 
 import org.jspecify.annotations.Nullable;
 

@@ -132,7 +132,7 @@ public final class ConfiguredWorld<R> implements World<R> {
         return features;
     }
 
-    SimWorld<R> state() {
+    public SimWorld<R> state() {
         return world;
     }
 }

@@ -1,4 +1,4 @@
-package io.jangada.simtools.switchover;
+package io.jangada.simtools.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,9 +58,7 @@ final class PromotionRaceTest {
         writeSteadily(0);
         for (int millis = 0; millis < 200; millis += 20) {
             pair.runFor(500 * MILLISECOND_NANOS);
-            CompletableFuture<Void> promoted =
-                    leader(west).follower().promote(PromotionMode.PLANNED);
-            pair.oracle.onPromotionRequested(leader(west), PromotionMode.PLANNED, promoted);
+            CompletableFuture<Void> promoted = west.promote(leader(west), PromotionMode.PLANNED);
             await(() -> state(east).fence().isRaised());
             pair.runFor(millis * MILLISECOND_NANOS);
             CompletableFuture<Void> cancelled = leader(west).follower().cancelPromotion();
@@ -78,7 +76,7 @@ final class PromotionRaceTest {
 
     @Test
     void respondsToAForcedPromotionThatIsFencedAtOnce() {
-        PairedMember leader = leader(west);
+        StandbyMember leader = leader(west);
         await(leader.follower().promote(PromotionMode.FORCED)::isDone);
         raiseFenceBehind(leader, 0);
         // The follower's thread has its turn between the two commands in some of the rounds.
@@ -95,7 +93,7 @@ final class PromotionRaceTest {
     }
 
     /** Proposes a fence as soon as the log has that entry. */
-    private void raiseFenceBehind(PairedMember member, long index) {
+    private void raiseFenceBehind(StandbyMember member, long index) {
         if (member.member().status().lastLogIndex() < index) {
             pair.after(MILLISECOND_NANOS / 1000, () -> raiseFenceBehind(member, index));
         } else {
@@ -113,14 +111,13 @@ final class PromotionRaceTest {
     }
 
     private void switchOverTo(PairedCluster standby) {
-        PairedMember leader = leader(standby);
-        CompletableFuture<Void> done = leader.follower().promote(PromotionMode.SWITCHOVER);
-        pair.oracle.onPromotionRequested(leader, PromotionMode.SWITCHOVER, done);
+        StandbyMember leader = leader(standby);
+        CompletableFuture<Void> done = standby.promote(leader, PromotionMode.SWITCHOVER);
         await(done::isDone);
         assertThat(done).isCompleted();
     }
 
-    private static PairedMember leader(PairedCluster cluster) {
+    private static StandbyMember leader(PairedCluster cluster) {
         return requireNonNull(cluster.drawLeader());
     }
 

@@ -1,4 +1,4 @@
-package io.jangada.simtools.switchover;
+package io.jangada.simtools.standby;
 
 import io.jangada.database.Commands;
 import io.jangada.database.ForkRequest;
@@ -12,13 +12,11 @@ import io.jangada.sim.internal.world.Fault;
 import io.jangada.simtools.operator.Accidents;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.RejoinRequest;
-import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.Attempt;
 import io.jangada.standby.state.Fence;
 import io.jangada.standby.state.StandbyState;
 import io.jangada.standby.state.StandbyState.Phase;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -79,7 +77,7 @@ public final class PairOperator {
         await(
                 "the primary is founded",
                 () -> {
-                    PairedMember leader = primary.drawLeader();
+                    StandbyMember leader = primary.drawLeader();
                     if (leader != null) {
                         var _ = leader.propose(founding);
                     }
@@ -151,32 +149,27 @@ public final class PairOperator {
     }
 
     private void promote(PairedCluster cluster, PromotionMode mode) {
-        PairedMember leader = cluster.drawLeader();
+        StandbyMember leader = cluster.drawLeader();
         if (leader != null) {
-            oracle.onPromotionRequested(
-                    leader,
-                    mode,
-                    traced(cluster, "promote " + mode, leader.follower().promote(mode)));
+            var _ = cluster.promote(leader, mode);
         }
     }
 
     private void cancel(PairedCluster cluster) {
-        PairedMember leader = cluster.drawLeader();
+        StandbyMember leader = cluster.drawLeader();
         if (leader != null) {
-            oracle.onCancellationRequested(
-                    cluster, traced(cluster, "cancel", leader.follower().cancelPromotion()));
+            cluster.cancel(leader);
         }
     }
 
     private void rejoin(PairedCluster cluster, long savedRevision, boolean force) {
-        PairedMember member = cluster.drawMember();
+        StandbyMember member = cluster.drawMember();
         if (member == null) {
             return;
         }
         RejoinRequest request = new RejoinRequest(cluster.other().name, savedRevision, force, 0);
         var _ =
-                traced(
-                                cluster,
+                cluster.traced(
                                 request.toString(),
                                 member.readLog()
                                         .thenCompose(ignored ->
@@ -185,35 +178,20 @@ public final class PairOperator {
                             if (!result.follows() && savedRevision == 0) {
                                 pair.after(
                                         choice.spread(1_000_000, 2 * SECOND_NANOS),
-                                        () -> saveAndRejoin(member, force));
+                                        () -> saveAndRejoin(cluster, member, force));
                             }
                         });
     }
 
-    private void saveAndRejoin(PairedMember member, boolean force) {
+    private void saveAndRejoin(PairedCluster cluster, StandbyMember member, boolean force) {
         if (member.isRunning()) {
-            Contents saved = Contents.of(member.machine);
-            oracle.onSaved(saved);
+            Contents saved = Contents.of(member.database);
+            oracle.saved.add(saved);
             pair.run.count("state saved for a rejoin");
             pair.after(
                     choice.spread(1_000_000, 2 * SECOND_NANOS),
-                    () -> rejoin(member.cluster, saved.revision(), force));
+                    () -> rejoin(cluster, saved.revision(), force));
         }
-    }
-
-    private static <T> CompletableFuture<T> traced(
-            PairedCluster cluster, String command, CompletableFuture<T> response) {
-        cluster.world.trace("! operator runs", command);
-        return response.whenComplete((value, thrown) ->
-                cluster.world.trace(
-                        "!",
-                        command,
-                        "ends with",
-                        thrown == null
-                                ? value
-                                : StandbyException.of(thrown).kind()
-                                        + " "
-                                        + StandbyException.of(thrown).reason()));
     }
 
     void settle() {
@@ -229,8 +207,8 @@ public final class PairOperator {
             }
         }
         await("one cluster takes writes, and the other follows it", this::isSettled);
-        int before = oracle.acknowledgedCount();
-        await("a put is acknowledged", () -> oracle.acknowledgedCount() > before);
+        int before = oracle.acknowledged.size();
+        await("a put is acknowledged", () -> oracle.acknowledged.size() > before);
         pair.hasClients = false;
         await(
                 "the standby catches up",
@@ -278,10 +256,11 @@ public final class PairOperator {
             rejoin(cluster, 0, forces);
         } else {
             pair.run.count("no cluster took writes in the end");
-            oracle.require(
+            cluster.require(
                     forces,
                     "SW7",
-                    () -> "no cluster takes writes, although nothing was forced: " + describe());
+                    "no cluster takes writes, although nothing was forced: %s",
+                    describe());
             promote(
                     oracle.of(cluster).state.isStandby() ? cluster.other() : cluster,
                     PromotionMode.FORCED);
@@ -297,7 +276,7 @@ public final class PairOperator {
     private String describe() {
         return pair.clusters.stream()
                 .map(cluster -> {
-                    PairedMember leader = cluster.drawLeader();
+                    StandbyMember leader = cluster.drawLeader();
                     StandbyState state = oracle.of(cluster).state;
                     return "%s has %s, %s, %s and %s"
                             .formatted(

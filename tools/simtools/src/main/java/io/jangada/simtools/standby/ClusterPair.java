@@ -1,4 +1,4 @@
-package io.jangada.simtools.switchover;
+package io.jangada.simtools.standby;
 
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.check.Violation;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /** Two clusters in one virtual time, and the network between them. */
 final class ClusterPair {
-    static final long SECOND_NANOS = 1_000_000_000;
+    static final long SECOND_NANOS = SimCluster.SECOND_NANOS;
     private static final long STEP_NANOS = SECOND_NANOS / 50;
     private static final long CALL_TIMEOUT_NANOS = 3 * SECOND_NANOS;
     private static final int MEMBERS = 3;
@@ -100,26 +100,22 @@ final class ClusterPair {
      * @param isCritical whether the call changes the callee, and so meets more faults
      */
     <T> CompletableFuture<T> call(
-            PairedMember callee, boolean isCritical, Supplier<CompletableFuture<T>> handler) {
+            StandbyMember callee, boolean isCritical, Supplier<CompletableFuture<T>> handler) {
         CompletableFuture<T> response = new CompletableFuture<>();
         after(
                 CALL_TIMEOUT_NANOS,
                 () -> response.completeExceptionally(StandbyException.failed("timed out")));
-        send(
-                isCritical,
-                () ->
-                        callee.execute(() -> {
-                            var _ =
-                                    CompletableFuture.completedFuture(true)
-                                            .thenCompose(ignored -> handler.get())
-                                            .whenComplete((value, thrown) ->
-                                                    send(
-                                                            isCritical,
-                                                            () ->
-                                                                    respond(
-                                                                            response, value,
-                                                                            thrown)));
-                        }));
+        Runnable serve =
+                () -> {
+                    var _ =
+                            CompletableFuture.completedFuture(handler)
+                                    .thenCompose(Supplier::get)
+                                    .whenComplete((value, thrown) ->
+                                            send(
+                                                    isCritical,
+                                                    () -> respond(response, value, thrown)));
+                };
+        send(isCritical, () -> callee.execute(serve));
         return response;
     }
 
@@ -129,7 +125,8 @@ final class ClusterPair {
             return;
         }
         Throwable cause = Objects.requireNonNullElse(thrown.getCause(), thrown);
-        oracle.require(cause instanceof StandbyException, "I23", () -> "a call threw " + cause);
+        clusters.getFirst()
+                .require(cause instanceof StandbyException, "I23", "a call threw %s", cause);
         response.completeExceptionally(cause);
     }
 

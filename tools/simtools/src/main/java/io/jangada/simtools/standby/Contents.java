@@ -1,5 +1,6 @@
-package io.jangada.simtools.switchover;
+package io.jangada.simtools.standby;
 
+import io.jangada.database.Database;
 import io.jangada.kv.Histories;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
@@ -7,8 +8,8 @@ import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.store.Store;
-import io.jangada.standby.state.StandbyMachine;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,17 +26,42 @@ record Contents(
     static final Contents EMPTY =
             new Contents(1, Histories.NONE, List.of(), Map.of(), AuthStore.State.INITIAL);
 
-    static Contents of(StandbyMachine machine) {
-        Store store = machine.store();
-        Map<Long, Long> ttls = new TreeMap<>();
-        store.leases().forEach(lease -> ttls.put(lease.id(), lease.ttl()));
-        AuthStore.State auth = machine.auth();
+    static Contents of(Database database) {
+        Store store = database.store();
         return new Contents(
                 store.revision(),
                 store.histories(),
-                List.copyOf(((Result.RangeResult) store.range(Range.of(KeyRange.ALL))).kvs()),
-                ttls,
-                new AuthStore.State(auth.enabled(), 0, auth.users(), auth.permissions()));
+                keysOf(store),
+                leaseTtlsOf(store),
+                usersOf(database));
+    }
+
+    static List<KeyValue> keysOf(Store store) {
+        return List.copyOf(((Result.RangeResult) store.range(Range.of(KeyRange.ALL))).kvs());
+    }
+
+    static Map<Long, Long> leaseTtlsOf(Store store) {
+        Map<Long, Long> ttls = new TreeMap<>();
+        store.leases().forEach(lease -> ttls.put(lease.id(), lease.ttl()));
+        return ttls;
+    }
+
+    static AuthStore.State usersOf(Database database) {
+        AuthStore.State auth = database.auth().state();
+        return new AuthStore.State(auth.enabled(), 0, auth.users(), auth.permissions());
+    }
+
+    static List<KeyValue> eventsOf(Store store, long revision) {
+        var history = store.history();
+        var cursor = history.changes(revision);
+        List<KeyValue> events = new ArrayList<>();
+        for (var event = cursor.peekVersion();
+                event != null && event.modRevision() == revision;
+                event = cursor.peekVersion()) {
+            events.add(history.load(event));
+            cursor.advance();
+        }
+        return events;
     }
 
     /** Whether the store has passed through this revision, and not jumped over it. */

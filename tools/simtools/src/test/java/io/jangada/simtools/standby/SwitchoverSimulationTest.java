@@ -1,4 +1,4 @@
-package io.jangada.simtools.switchover;
+package io.jangada.simtools.standby;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
