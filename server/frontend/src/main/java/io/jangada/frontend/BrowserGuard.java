@@ -44,7 +44,9 @@ public record BrowserGuard(Set<String> origins, Set<String> hosts, boolean refus
         if (!sender.tls() && isForeign(sender.host()) && refusesForeignHost(sender)) {
             return new Refusal(
                     HttpResponseStatus.MISDIRECTED_REQUEST,
-                    "the host of this request, %.255s, is not listed in --host-whitelist; add it there or use TLS\n"
+                    ("the host of this request, %.255s, is not listed in --host-whitelist; use an"
+                         + " IP address or TLS, or list there every name that any HTTP client"
+                         + " uses\n")
                             .formatted(sender.host()));
         }
         String origin = sender.origin();

@@ -91,10 +91,16 @@ public record RequestSender(
         return lower.replaceFirst(lower.startsWith("https:") ? ":(443)?$" : ":(80)?$", "");
     }
 
-    /** A page's GET of its own origin has no Origin. Node's fetch sends only Sec-Fetch-Mode. */
+    /**
+     * A page's GET of its own origin has no Origin. Node's fetch sends only Sec-Fetch-Mode.
+     * WebSocket libraries send an Origin too, so there the browser's other headers decide: a page
+     * can neither change the headers of a WebSocket nor add Sec-WebSocket-Key to another request.
+     */
     public boolean isBrowser() {
         String agent = Objects.requireNonNullElse(header("user-agent"), "");
-        return origin() != null
+        return (header("sec-websocket-key") == null
+                        ? origin() != null
+                        : header("accept-language") != null || header("pragma") != null)
                 || header(FETCH_SITE) != null
                 || header("referer") != null
                 || (agent.startsWith("Mozilla/") && !agent.contains("PowerShell"));

@@ -73,6 +73,12 @@ final class BrowserGuardTest {
                     421 | network | other.example | referer=http://other.example/
                     421 | network | other.example | origin=http://other.example
                     421 | network | other.example | origin=http://other.example,sec-fetch-site=same-origin
+                    200 | network | db.default.svc | origin=http://db.default.svc,sec-websocket-key=a
+                    403 | network | db.default.svc | origin=http://other.example,sec-websocket-key=a
+                    421 | loopback | other.example | origin=http://other.example,sec-websocket-key=a
+                    421 | network | other.example | origin=http://other.example,sec-websocket-key=a,user-agent=Mozilla/5.0
+                    421 | network | other.example | origin=http://other.example,sec-websocket-key=a,accept-language=en
+                    421 | network | other.example | origin=http://other.example,sec-websocket-key=a,pragma=no-cache
                     200 | network | proxy.example | origin=https://proxy.example
                     200 | network | proxy.example | user-agent=Mozilla/5.0,sec-fetch-site=none
                     """)
@@ -145,6 +151,35 @@ final class BrowserGuardTest {
                     .contains(" 403 ");
             assertThat(send(http, "GET /can-stop", "10.0.0.1", "User-Agent: Mozilla/5.0"))
                     .contains(" 403 ");
+        }
+    }
+
+    /** A name without a dot passes on loopback as a Service's does on another address. */
+    @Test
+    void webSocketLibraryNeedsNoFlag() throws Exception {
+        try (TestMember member = TestMember.start(directory)) {
+            assertThat(upgrade(member, "")).contains(" 101 ");
+            assertThat(upgrade(member, "User-Agent: Mozilla/5.0\r\n")).contains(" 421 ");
+        }
+    }
+
+    private static String upgrade(TestMember member, String header) throws IOException {
+        String request =
+                "GET /v3/watch HTTP/1.1\r\n"
+                    + "Host: db:2379\r\n"
+                    + "Origin: http://db:2379\r\n"
+                    + "Connection: Upgrade\r\n"
+                    + "Upgrade: websocket\r\n"
+                    + "Sec-WebSocket-Version: 13\r\n"
+                    + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
+                        + header
+                        + "\r\n";
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), member.address().getPort())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(request.getBytes(ISO_8859_1));
+            return new String(
+                    socket.getInputStream().readNBytes("HTTP/1.1 101 ".length()), ISO_8859_1);
         }
     }
 
