@@ -51,16 +51,31 @@ public final class Variables {
     private Variables() {}
 
     /** Returns the settings among {@code environment}, with empty ones. */
-    static List<Setting> parse(Map<String, String> environment) {
+    static List<Setting> parse(Map<String, String> environment) throws StartupException {
         List<Setting> settings = new ArrayList<>();
-        new TreeMap<>(environment)
-                .forEach((variable, value) -> {
-                    String flag = flagOf(variable);
-                    if (flag != null) {
-                        settings.add(new Setting(flag, value, variable));
-                    }
-                });
+        for (var entry : new TreeMap<>(environment).entrySet()) {
+            String flag = flagOf(entry.getKey());
+            if (flag != null) {
+                settings.add(withoutComment(flag, entry.getValue(), entry.getKey()));
+            }
+        }
         return settings;
+    }
+
+    /** systemd and Docker leave a comment of an environment file in the value before it. */
+    private static Setting withoutComment(String flag, String text, String variable)
+            throws StartupException {
+        String value = text.replaceFirst("(?s)(^(?=#\\s)|\\s+)#.*", "");
+        // Such a directory may hold data, and such a password may be right.
+        boolean isLiteral = List.of("data-dir", "backup-to", "follow-user").contains(flag);
+        if (!value.equals(text)
+                && (isLiteral || !text.substring(value.length()).matches("\\s*#(\\s.*)?\\s*"))) {
+            throw new StartupException(
+                    ("the # in %s may begin a comment or belong to the value; put a comment on its"
+                                    + " own line, or give the value as --%s")
+                            .formatted(variable, flag));
+        }
+        return new Setting(flag, value, variable);
     }
 
     /** Whether {@code variable} may be meant for a member. */

@@ -189,6 +189,35 @@ final class DroppedSettingsTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "'a  # note', a",
+        "'a\t# or ETCD_SECURE=true', a",
+        "'a #', a",
+        "'# note', default",
+        "a#1, a#1",
+        "'#1', '#1'"
+    })
+    void dropsACommentAfterAValue(String value, String name) throws StartupException {
+        assertThat(read("", "ETCD_NAME=" + value).text(ServerFlags.NAME)).isEqualTo(name);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ETCD_NAME=node #1",
+                "ETCD_CORS=a, # first\n b",
+                "ETCD_DATA_DIR=/data # note",
+                "ETCD_BACKUP_TO=/backups # note",
+                "ETCD_FOLLOW_USER=root:secret # word"
+            })
+    void refusesACommentThatMayBelongToTheValue(String variable) throws StartupException {
+        assertThatThrownBy(() -> read("", variable))
+                .hasMessageContaining("the # in " + variable.replaceFirst("(?s)=.*", ""))
+                .hasMessageNotContaining("secret");
+        assertThat(read("--name=node #1", "").text(ServerFlags.NAME)).isEqualTo("node #1");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"ETCD_FOLLOW_USER", "ETCD_NAME", "ETCD_DATA_DIR", "ETCD_SECURE"})
     void refusesACarriageReturn(String variable) {
         assertThatThrownBy(() -> load("", variable + "=true\r"))
