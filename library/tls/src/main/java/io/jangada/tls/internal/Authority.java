@@ -2,6 +2,7 @@ package io.jangada.tls.internal;
 
 import io.jangada.tls.Names;
 
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
@@ -36,9 +37,9 @@ import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509CRL;
-import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
@@ -46,9 +47,10 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+
+import javax.security.auth.x500.X500Principal;
 
 /**
  * A certificate authority (CA) for clusters that have no other. It issues and revokes certificates
@@ -138,6 +140,38 @@ public final class Authority {
     }
 
     /**
+     * Issues a certificate like {@code old}, for the same key, with a new serial number. It is
+     * valid from five minutes ago until {@code until}.
+     */
+    public X509Certificate renew(X509Certificate old, Instant until) {
+        try {
+            var builder =
+                    builder(
+                            old.getSubjectX500Principal(),
+                            old.getPublicKey(),
+                            own,
+                            Instant.now(),
+                            until);
+            var holder = new JcaX509CertificateHolder(old);
+            for (Object id : holder.getExtensionOIDs()) {
+                builder.addExtension(holder.getExtension((ASN1ObjectIdentifier) id));
+            }
+            return new JcaX509CertificateConverter().getCertificate(builder.build(signer(own.key)));
+        } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
+            throw new IllegalStateException("cannot sign the certificate", e);
+        }
+    }
+
+    public boolean hasSigned(X509Certificate certificate) {
+        try {
+            certificate.verify(own.certificate.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
+        }
+    }
+
+    /**
      * Adds certificates to this CA's certificate revocation list (CRL).
      *
      * @param list the CRL file, which is created if it does not exist
@@ -145,30 +179,32 @@ public final class Authority {
      *     one of the certificates
      */
     public void revoke(Path list, Collection<X509Certificate> certificates) throws IOException {
+        SortedSet<BigInteger> serialNumbers = readRevoked(list);
         for (X509Certificate certificate : certificates) {
-            try {
-                certificate.verify(own.certificate.getPublicKey());
-            } catch (GeneralSecurityException otherKey) {
+            if (!hasSigned(certificate)) {
                 throw new IOException(
                         "another CA has signed the certificate of %s, so %s cannot revoke it"
                                 .formatted(certificate.getSubjectX500Principal(), list));
             }
+            serialNumbers.add(certificate.getSerialNumber());
         }
+        Pem.write(list, false, List.of(signCrl(serialNumbers)));
+    }
+
+    /** Returns the serial numbers in this CA's CRL, or none if the file does not exist. */
+    public SortedSet<BigInteger> readRevoked(Path list) throws IOException {
         SortedSet<BigInteger> serialNumbers = new TreeSet<>();
-        if (Files.exists(list)) {
-            for (X509CRL existing : Pem.readCrls(list)) {
-                if (!Revocations.isSignedBy(existing, own.certificate)) {
-                    throw new IOException(
-                            list + " has a list of another CA, which would be lost; move it away");
-                }
-                Set<? extends X509CRLEntry> entries = existing.getRevokedCertificates();
-                if (entries != null) {
-                    entries.forEach(entry -> serialNumbers.add(entry.getSerialNumber()));
-                }
+        for (X509CRL existing : Files.exists(list) ? Pem.readCrls(list) : List.<X509CRL>of()) {
+            if (!Revocations.isSignedBy(existing, own.certificate)) {
+                throw new IOException(
+                        list + " has a list of another CA, which would be lost; move it away");
+            }
+            var entries = existing.getRevokedCertificates();
+            if (entries != null) {
+                entries.forEach(entry -> serialNumbers.add(entry.getSerialNumber()));
             }
         }
-        certificates.forEach(each -> serialNumbers.add(each.getSerialNumber()));
-        Pem.write(list, false, List.of(signCrl(serialNumbers)));
+        return serialNumbers;
     }
 
     private X509CRL signCrl(SortedSet<BigInteger> serialNumbers) {
@@ -197,27 +233,16 @@ public final class Authority {
         return own;
     }
 
-    private static KeyPair generateKeyPair() {
-        try {
-            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(new ECGenParameterSpec("secp256r1"));
-            return generator.generateKeyPair();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(
-                    "this JDK cannot generate EC keys on the curve P-256", e);
-        }
-    }
-
     private static X509v3CertificateBuilder builder(
-            Subject subject, KeyPair pair, @Nullable Issued issuer, Instant from, Instant until) {
-        var name = new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, subject.name).build();
+            X500Principal name,
+            PublicKey key,
+            @Nullable Issued issuer,
+            Instant from,
+            Instant until) {
+        X500Principal signer = issuer == null ? name : issuer.certificate.getSubjectX500Principal();
         BigInteger serial = new BigInteger(SERIAL_BITS, new SecureRandom()).add(BigInteger.ONE);
-        Date begin = Date.from(from.minus(BACKDATE));
-        Date end = Date.from(until);
-        return issuer == null
-                ? new JcaX509v3CertificateBuilder(name, serial, begin, end, name, pair.getPublic())
-                : new JcaX509v3CertificateBuilder(
-                        issuer.certificate, serial, begin, end, name, pair.getPublic());
+        return new JcaX509v3CertificateBuilder(
+                signer, serial, Date.from(from.minus(BACKDATE)), Date.from(until), name, key);
     }
 
     private static void addUsageAndHosts(X509v3CertificateBuilder builder, Subject subject)
@@ -247,26 +272,27 @@ public final class Authority {
     /** Creates a key and its certificate, which is self-signed if {@code issuer} is null. */
     private static Issued newCertificate(
             Subject subject, boolean isCa, @Nullable Issued issuer, Instant from, Instant until) {
-        KeyPair pair = generateKeyPair();
-        X509v3CertificateBuilder builder = builder(subject, pair, issuer, from, until);
+        var name = new X500NameBuilder(BCStyle.INSTANCE).addRDN(BCStyle.CN, subject.name).build();
         int usage = isCa ? KeyUsage.keyCertSign | KeyUsage.cRLSign : KeyUsage.digitalSignature;
         try {
+            KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+            generator.initialize(new ECGenParameterSpec("secp256r1"));
+            KeyPair pair = generator.generateKeyPair();
+            PublicKey key = pair.getPublic();
+            var builder = builder(new X500Principal(name.getEncoded()), key, issuer, from, until);
             if (!isCa) {
                 addUsageAndHosts(builder, subject);
             }
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(isCa));
             builder.addExtension(Extension.keyUsage, true, new KeyUsage(usage));
+            var ids = new JcaX509ExtensionUtils();
             builder.addExtension(
-                    Extension.subjectKeyIdentifier,
-                    false,
-                    new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
-            builder.addExtension(
-                    Extension.authorityKeyIdentifier,
-                    false,
+                    Extension.subjectKeyIdentifier, false, ids.createSubjectKeyIdentifier(key));
+            var signerId =
                     issuer == null
-                            ? new JcaX509ExtensionUtils()
-                                    .createAuthorityKeyIdentifier(pair.getPublic())
-                            : keyIdentifier(issuer.certificate));
+                            ? ids.createAuthorityKeyIdentifier(key)
+                            : keyIdentifier(issuer.certificate);
+            builder.addExtension(Extension.authorityKeyIdentifier, false, signerId);
             var signed = builder.build(signer(issuer == null ? pair.getPrivate() : issuer.key));
             return new Issued(
                     new JcaX509CertificateConverter().getCertificate(signed), pair.getPrivate());

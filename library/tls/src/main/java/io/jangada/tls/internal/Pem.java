@@ -26,6 +26,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -246,7 +247,7 @@ public final class Pem {
                                 PosixFilePermissions.fromString(
                                         isPrivate ? "rw-------" : "rw-r--r--")));
         try {
-            Files.writeString(temporary, text);
+            Files.writeString(temporary, text, StandardOpenOption.SYNC);
             if (!isPrivate && Files.exists(file)) {
                 copyAccess(Files.readAttributes(file, PosixFileAttributes.class), temporary);
             }

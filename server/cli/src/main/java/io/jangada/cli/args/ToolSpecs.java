@@ -102,7 +102,7 @@ final class ToolSpecs {
         CommandDefinition command =
                 root.addTool(
                         "certificates",
-                        "<dir>",
+                        "<dir> [file]...",
                         "Creates TLS certificates (PEM) for the members and clients of a cluster.",
                         "The first run creates a certificate authority (CA) in the directory, and"
                                 + " later runs reuse it. Its key, ca.key, gives full access to the"
@@ -118,6 +118,7 @@ final class ToolSpecs {
                 "Create a client certificate with this common name, which is the user name once"
                         + " authentication is enabled. Repeatable.",
                 "<name>");
+        command.addBoolean("--renew", "Renew the named files, or else the directory's *.crt.");
         command.addRepeated(
                 "--revoke",
                 "Add this certificate to the directory's revocation list, revoked.crl. Repeatable.",
@@ -129,6 +130,7 @@ final class ToolSpecs {
         command.addExamples(
                 NAME + " certificates certs --member 10.0.0.1,db1.example --member 10.0.0.2 \\",
                 "  --client root --client app",
+                NAME + " certificates certs --renew",
                 NAME + " certificates certs --revoke certs/app.crt");
     }
 

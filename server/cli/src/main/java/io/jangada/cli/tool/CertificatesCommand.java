@@ -1,34 +1,43 @@
 package io.jangada.cli.tool;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.time.ZoneOffset.UTC;
+
 import io.jangada.server.config.StartupException;
 import io.jangada.tls.internal.Authority;
 import io.jangada.tls.internal.Pem;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** {@code jangada certificates DIR}: creates the CA and the certificates for {@code --secure}. */
+/** {@code jangada certificates DIR}: creates, renews and revokes the certificates of one CA. */
 final class CertificatesCommand {
     private static final int DEFAULT_DAYS = 365;
+    private static final String REVOKED = "revoked.crl";
 
+    /** All certificates before and after a renewal, so that a revocation finds those of one key. */
+    private static final String RENEWALS = "renewals.pem";
+
+    private final ToolArguments arguments;
     private final Path directory;
-    private final List<String> members;
-    private final List<String> clients;
-    private final List<Path> revoked;
     private final int days;
 
     CertificatesCommand(ToolArguments arguments) throws StartupException {
+        this.arguments = arguments;
         directory = arguments.path();
-        members = arguments.list("--member");
-        clients = arguments.list("--client");
-        revoked = arguments.list("--revoke").stream().map(Path::of).toList();
         days = Objects.requireNonNullElse(arguments.integer("--days"), DEFAULT_DAYS);
     }
 
@@ -37,19 +46,24 @@ final class CertificatesCommand {
             throw new StartupException(
                     "--days must be between 1 and " + 100 * DEFAULT_DAYS + ", was " + days);
         }
+        List<Path> files = arguments.operands().stream().skip(1).map(Path::of).toList();
+        boolean renews = arguments.isOn("--renew");
+        if (!renews && !files.isEmpty()) {
+            throw new StartupException("unexpected argument without --renew: " + files.getFirst());
+        }
+        List<Authority.Subject> subjects = subjects();
         try {
-            Files.createDirectories(directory);
-            Authority authority = loadOrCreateAuthority();
-            Instant expiry = expiry(authority);
-            for (String hosts : members) {
-                List<String> all = List.of(hosts.split(",", -1));
-                issue(authority, new Authority.Subject(all.getFirst(), all, true), expiry);
-            }
-            for (String name : clients) {
-                issue(authority, new Authority.Subject(name, List.of(), false), expiry);
-            }
-            if (!revoked.isEmpty()) {
+            boolean revokes = !arguments.list("--revoke").isEmpty();
+            Authority authority = loadAuthority(renews || (revokes && subjects.isEmpty()));
+            if (revokes) {
                 revoke(authority);
+            }
+            Instant expiry = renews || !subjects.isEmpty() ? expiry(authority) : Instant.MAX;
+            if (renews) {
+                renew(authority, files, expiry);
+            }
+            for (Authority.Subject subject : subjects) {
+                issue(authority, subject, expiry);
             }
         } catch (IOException failed) {
             throw new StartupException("certificates: " + failed.getMessage());
@@ -57,14 +71,25 @@ final class CertificatesCommand {
         return 0;
     }
 
-    private Authority loadOrCreateAuthority() throws IOException {
+    private List<Authority.Subject> subjects() {
+        List<Authority.Subject> subjects = new ArrayList<>();
+        for (String hosts : arguments.list("--member")) {
+            List<String> all = List.of(hosts.split(",", -1));
+            subjects.add(new Authority.Subject(all.getFirst(), all, true));
+        }
+        for (String name : arguments.list("--client")) {
+            subjects.add(new Authority.Subject(name, List.of(), false));
+        }
+        return subjects;
+    }
+
+    private Authority loadAuthority(boolean mustExist) throws IOException {
         Path certificate = directory.resolve("ca.crt");
         Path key = directory.resolve("ca.key");
-        if (Files.exists(certificate)
-                || Files.exists(key)
-                || (members.isEmpty() && clients.isEmpty() && !revoked.isEmpty())) {
+        if (mustExist || Files.exists(certificate) || Files.exists(key)) {
             return Authority.read(certificate, key);
         }
+        Files.createDirectories(directory);
         // The CA has to outlive the certificates that it signs.
         Instant expiry = Instant.now().plus(Duration.ofDays(10L * Math.max(days, DEFAULT_DAYS)));
         Authority created = Authority.create("Jangada", expiry);
@@ -77,7 +102,7 @@ final class CertificatesCommand {
     private Instant expiry(Authority authority) throws IOException {
         Instant wanted = Instant.now().plus(Duration.ofDays(days));
         Instant limit = authority.own().certificate().getNotAfter().toInstant();
-        if (!wanted.isAfter(limit) || (members.isEmpty() && clients.isEmpty())) {
+        if (!wanted.isAfter(limit)) {
             return wanted;
         }
         if (limit.isBefore(Instant.now())) {
@@ -93,16 +118,15 @@ final class CertificatesCommand {
             throws IOException {
         if (!subject.name().matches("[\\w.:@-]+")) {
             throw new IOException(
-                    "\""
-                            + subject.name()
-                            + "\" is not a valid name; use only letters, digits and the characters"
-                            + " _.:@-");
+                    "\"%s\" is not a valid name; use only letters, digits and the characters _.:@-"
+                            .formatted(subject.name()));
         }
         Path certificate = directory.resolve(subject.name() + ".crt");
         Path key = directory.resolve(subject.name() + ".key");
         if (Files.exists(certificate) || Files.exists(key)) {
             throw new IOException(
-                    certificate + " already exists; delete it and " + key + " to create new ones");
+                    "%s already exists; use --renew, or delete it and %s"
+                            .formatted(certificate, key));
         }
         authority.issue(subject, Instant.now(), expiry).write(certificate, key);
         String holder =
@@ -112,15 +136,61 @@ final class CertificatesCommand {
         System.out.println("created a certificate for " + holder + ": " + certificate + ", " + key);
     }
 
-    /** Adds the certificates to the revocation list, and keeps its existing entries. */
-    private void revoke(Authority authority) throws IOException {
-        Path revocationList = directory.resolve("revoked.crl");
-        List<X509Certificate> certificates = new ArrayList<>();
-        for (Path file : revoked) {
-            certificates.add(Pem.certificates(file).getFirst());
+    /** Keeps each key, so that one rename renews a pair. A refused file leaves all unchanged. */
+    private void renew(Authority authority, List<Path> named, Instant expiry) throws IOException {
+        Set<BigInteger> revoked = authority.readRevoked(directory.resolve(REVOKED));
+        List<X509Certificate> renewals = readRenewals();
+        Map<Path, List<X509Certificate>> chains = new TreeMap<>();
+        for (Path file : named.isEmpty() ? listCertificates() : named) {
+            List<X509Certificate> chain = new ArrayList<>(Pem.certificates(file));
+            X509Certificate old = chain.getFirst();
+            if (old.getBasicConstraints() >= 0 || revoked.contains(old.getSerialNumber())) {
+                System.out.println("skipped " + file + ", which is a CA's or is revoked");
+            } else if (!authority.hasSigned(old)) {
+                throw new IOException(
+                        "another CA has signed " + file + "; name the others after --renew");
+            } else if (Files.readString(file, ISO_8859_1).contains("PRIVATE KEY")) {
+                throw new IOException(file + " also holds a key; move that to a file of its own");
+            } else {
+                chain.set(0, authority.renew(old, expiry));
+                chains.put(file.toRealPath(), chain);
+                renewals.addAll(List.of(old, chain.getFirst()));
+            }
         }
-        authority.revoke(revocationList, certificates);
-        System.out.println(
-                "revoked " + certificates.size() + " certificate(s) in " + revocationList);
+        if (chains.isEmpty()) {
+            throw new IOException("there is no certificate to renew");
+        }
+        Pem.write(directory.resolve(RENEWALS), false, renewals.stream().distinct().toList());
+        for (var renewed : chains.entrySet()) {
+            Pem.write(renewed.getKey(), false, renewed.getValue());
+            System.out.printf("renewed %s until %tF%n", renewed.getKey(), expiry.atZone(UTC));
+        }
+    }
+
+    private List<Path> listCertificates() throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".crt")).toList();
+        }
+    }
+
+    private List<X509Certificate> readRenewals() throws IOException {
+        Path file = directory.resolve(RENEWALS);
+        return new ArrayList<>(Files.exists(file) ? Pem.certificates(file) : List.of());
+    }
+
+    /** Adds the certificates and their renewals to the revocation list, which keeps its entries. */
+    private void revoke(Authority authority) throws IOException {
+        Set<X509Certificate> certificates = new HashSet<>();
+        for (String file : arguments.list("--revoke")) {
+            X509Certificate named = Pem.certificates(Path.of(file)).getFirst();
+            certificates.add(named);
+            readRenewals().stream()
+                    .filter(other -> other.getPublicKey().equals(named.getPublicKey()))
+                    .filter(authority::hasSigned)
+                    .forEach(certificates::add);
+        }
+        Path list = directory.resolve(REVOKED);
+        authority.revoke(list, certificates);
+        System.out.println("revoked " + certificates.size() + " certificate(s) in " + list);
     }
 }
