@@ -31,8 +31,8 @@ record CommandDefinition(
         /** Needs the server's classes, and is run by {@code ToolRunner}. */
         TOOL,
         /**
-         * Cannot be abbreviated, takes none of the global flags, and takes only the arguments that
-         * its synopsis shows.
+         * Cannot be abbreviated, and takes only the arguments that its synopsis shows. It refuses
+         * the global flags, but ignores those for a connection in a group that has client commands.
          */
         STRICT
     }

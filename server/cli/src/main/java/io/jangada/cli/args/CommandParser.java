@@ -22,6 +22,7 @@ import java.util.Objects;
  */
 public final class CommandParser {
     private static final String END_OF_FLAGS = "--";
+    private static final List<String> OUTPUT_FLAGS = List.of("--write-out", "--hex");
     private static final CommandDefinition ROOT = CommandSpecs.root();
 
     private final List<String> words = new ArrayList<>();
@@ -141,9 +142,7 @@ public final class CommandParser {
             CommandDefinition subcommand = command.subcommand(argument);
             if (subcommand != null) {
                 if (subcommand.is(Trait.STRICT) && !command.is(Trait.STRICT)) {
-                    knownFlags
-                            .values()
-                            .removeIf(flag -> !flag.longName().equals(CommandSpecs.HELP_FLAG));
+                    knownFlags.values().removeIf(flag -> !isKeptForStrictCommand(flag.longName()));
                 }
                 command = subcommand;
                 words.add(subcommand.name());
@@ -170,6 +169,14 @@ public final class CommandParser {
                 noteUnknownFlag(flag);
             }
         }
+    }
+
+    /**
+     * One set of connection flags serves a whole group, such as {@code backup now} and {@code
+     * list}.
+     */
+    private boolean isKeptForStrictCommand(String flag) {
+        return words.isEmpty() ? flag.equals(CommandSpecs.HELP_FLAG) : !OUTPUT_FLAGS.contains(flag);
     }
 
     private void addFlagsOf(CommandDefinition definition) {

@@ -41,7 +41,11 @@ final class BackupArgumentsTest {
                     diff @/f @/t                                                         | no file or directory that exists
                     backup list --from --backup-key-file=@/f                             | needs an argument: --from
                     backup list --from @/t --from @/f                                    | takes one value
-                    backup list --from @/t --endpoints h:1                               | unknown flag: --endpoints
+                    backup list --from @/t --endpoints h:1 --cacert @/f                  | holds no continuous backup
+                    --cacert @/f --cert @/f --key @/f backup verify --from @/t           | holds no continuous backup
+                    backup --user u --command-timeout 1s export --from @/t @/f           | holds no continuous backup
+                    backup list --from @/t -w json                                       | unknown shorthand flag
+                    certificates @/f --cacert @/f                                        | unknown flag: --cacert
                     backup list --from @/t @/f                                           | unexpected argument
                     snapshot restore --from @/t                                          | holds no continuous backup
                     snapshot restore --from=                                             | is neither a directory nor
