@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -73,20 +74,29 @@ final class BackupLocation implements AutoCloseable {
         }
     }
 
-    /** Refuses to guess, since a host that restores late would guess differently. */
-    private Timeline onlyTimeline() throws StartupException, IOException {
+    /**
+     * Returns the only timeline, or the only one that has {@code point}. It does not guess, since a
+     * host that restores late would guess differently.
+     */
+    private Timeline timelineOf(RestorePoint point) throws StartupException, IOException {
         List<Timeline> found = timelines();
         if (found.size() == 1) {
             return found.getFirst();
         }
+        List<Timeline> having = new ArrayList<>();
         StringBuilder choices = new StringBuilder();
         for (Timeline timeline : found) {
-            choices.append("\n  --from ").append(timeline).append("  ");
+            List<TimelineReport.Span> spans = TimelineReport.list(timeline).spans();
+            if (spans.stream().anyMatch(span -> span.has(point))) {
+                having.add(timeline);
+            }
             choices.append(
-                    TimelineReport.list(timeline).spans().stream()
-                            .map(span -> "(" + span.first() + " to " + span.last() + ")")
-                            .reduce((earlier, later) -> earlier + " " + later)
-                            .orElse("(nothing to restore)"));
+                    "\n  --from " + timeline + (spans.isEmpty() ? " (nothing to restore)" : ""));
+            spans.forEach(span -> choices.append(" (" + span.first() + " to " + span.last() + ")"));
+        }
+        if (having.size() == 1) {
+            warn("using %s, the only timeline that has %s".formatted(having.getFirst(), point));
+            return having.getFirst();
         }
         throw new StartupException(
                 "%s holds %d timelines; choose one:%s".formatted(target, found.size(), choices));
@@ -96,7 +106,7 @@ final class BackupLocation implements AutoCloseable {
     void replay(RestorePoint point, ScratchDirectory scratch, StoreAction action)
             throws StartupException {
         try {
-            replay(onlyTimeline(), point, scratch, action);
+            replay(timelineOf(point), point, scratch, action);
         } catch (IOException failed) {
             throw new StartupException(ExceptionMessages.describe(failed));
         }

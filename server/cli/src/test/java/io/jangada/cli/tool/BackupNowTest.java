@@ -18,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** The call behind {@code backup now}, and what the tools then show. */
@@ -69,6 +71,43 @@ final class BackupNowTest {
 
         assertThat(TestCommands.run("backup", "list", "--from", target).out())
                 .containsOnlyOnce("branches off");
+    }
+
+    @Test
+    void takesTheOnlyTimelineThatHasTheMoment() throws Exception {
+        String target = folder.resolve("target").toString();
+        putAndBackUp(folder.resolve("former"), target, "first");
+        putAndBackUp(folder.resolve("current"), target, "first");
+        Instant time = Instant.now();
+        putAndBackUp(folder.resolve("current"), target, "second");
+        String file = folder.resolve("file").toString();
+
+        assertThat(
+                        TestCommands.run(
+                                        "backup",
+                                        "export",
+                                        file,
+                                        "--from",
+                                        target,
+                                        "--to-time=" + time)
+                                .out())
+                .contains("up to revision 2 ");
+        assertThat(
+                        TestCommands.run(
+                                        "backup",
+                                        "export",
+                                        file + 3,
+                                        "--from",
+                                        target,
+                                        "--to-revision=3")
+                                .out())
+                .contains("up to revision 3 ");
+        for (String moment : List.of("--to-revision=2", "--to-time=2020-01-31T12:00:00Z")) {
+            assertThat(
+                            TestCommands.run("backup", "export", file + 2, "--from", target, moment)
+                                    .err())
+                    .contains("holds 2 timelines; choose one");
+        }
     }
 
     private static void putAndBackUp(Path data, String target, String value) throws Exception {

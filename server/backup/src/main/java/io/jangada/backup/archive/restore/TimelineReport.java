@@ -23,7 +23,11 @@ public record TimelineReport(
         @Nullable String clockWarning,
         int fullBackups,
         int changeFiles) {
-    public record Span(Moment first, Moment last) {}
+    public record Span(Moment first, Moment last) {
+        public boolean has(RestorePoint point) {
+            return point.includes(first) && (point.isReachedBy(last) || !point.includes(last));
+        }
+    }
 
     public TimelineReport withDefect(String defect) {
         List<String> all = Stream.concat(defects.stream(), Stream.of(defect)).toList();
