@@ -316,6 +316,7 @@ final class LauncherTest {
         "diff 1 now, true",
         "--endpoints h:1 recover, true",
         "revert --prefix p --from=f, true",
+        "revert --prefix p --to-time t, true",
         "revert --prefix p --to-revision 2, false",
         "backup list --from now, true",
         "--endpoints h:1 backup now, false",

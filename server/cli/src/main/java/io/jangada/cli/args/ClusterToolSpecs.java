@@ -75,11 +75,17 @@ final class ClusterToolSpecs {
                                 + " have changed since the base revision, and keys whose lease is"
                                 + " gone. With --yes, exits with 2 if it has skipped any.");
         root.requireFullName(revert);
-        revert.addSelector("--prefix", "Revert the keys with this prefix (required).", "<text>");
+        revert.addRepeated("--prefix", "Revert the keys with this prefix. Repeatable.", "<text>");
+        revert.addRepeated(
+                "--pattern",
+                "Revert the keys that match: * is any text without a slash, ** any text, and a"
+                        + " final slash all keys below. Repeatable.",
+                "<text>");
+        revert.addBoolean("--only-deleted", "Only create the keys that are missing now.");
         revert.addBoolean("--all-keys", "Revert the whole store, in place of --prefix.");
         revert.addSelector(
                 "--to-revision",
-                "Go back to this revision (required; with --from, default: the backup's newest).",
+                "Go back to this revision (default with --from: the backup's newest).",
                 "<n>");
         revert.addSelector(
                 "--from",
@@ -92,8 +98,7 @@ final class ClusterToolSpecs {
                 "<file>");
         revert.addSelector(
                 "--to-time",
-                "Go back to this time of a continuous backup, such as 2030-01-31T12:00:00Z"
-                        + " (default: use --to-revision).",
+                "Go back to this time, such as 2030-01-31T12:00:00Z (default: use --to-revision).",
                 "<time>");
         revert.addSelector(
                 "--base-revision",
@@ -114,7 +119,7 @@ final class ClusterToolSpecs {
         revert.addExamples(
                 NAME + " revert --prefix app/ --to-revision 41",
                 NAME + " revert --prefix app/ --to-revision 41 --base-revision 57 --yes",
-                NAME + " revert --prefix app/ --from backup.db",
+                NAME + " revert --pattern '/registry/*/shop/' --only-deleted --from backup.db",
                 NAME + " revert --prefix app/ --from /backups --to-time 2030-01-31T12:00:00Z");
     }
 

@@ -11,10 +11,8 @@ import io.jangada.cli.text.CommandConsole;
 import io.jangada.cli.text.CommandException;
 import io.jangada.cli.text.LineBuffer;
 import io.jangada.cli.tool.BackupReader;
-import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
-import io.jangada.client.Operation;
 import io.jangada.client.Range;
 
 import org.jspecify.annotations.Nullable;
@@ -147,24 +145,13 @@ public final class DiffCommand {
     }
 
     private OpenSide openCluster(String name, DiffSide.Cluster side, Client client) {
-        Operation.Get probe = Operation.Get.of(Range.key(range.key())).countingOnly();
-        long newest = client.get(probe).header().revision();
-        long revision = side.revision() == 0 ? newest : side.revision();
-        if (revision > newest) {
-            throw new CommandException(
-                    "revision %d is in the future; the cluster is at revision %d"
-                            .formatted(revision, newest));
-        }
+        long revision =
+                StorePairs.resolve("revision", side.revision(), StorePairs.header(client, range));
         String compacted =
                 "revision %d has been compacted, or belongs to another history that a recovery has left; read it from a backup or a kept data directory, as COPY@%1$d"
                         .formatted(revision);
-        try {
-            var _ = client.get(probe.atRevision(revision));
-        } catch (CallException failure) {
-            throw StorePairs.isCompacted(failure) ? new CommandException(compacted) : failure;
-        }
         return new OpenSide(
-                new StorePairs(client, range, revision, compacted),
+                new StorePairs(client, List.of(range), revision, compacted),
                 new DiffPrinter.Label(name, revision));
     }
 

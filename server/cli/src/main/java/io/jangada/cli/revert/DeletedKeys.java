@@ -11,6 +11,7 @@ import io.jangada.client.Watcher;
 
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
@@ -32,10 +33,10 @@ final class DeletedKeys {
     private DeletedKeys() {}
 
     /** Reads the deletions after {@code base}, at least up to {@code until}. */
-    static DeletedKeys between(Client client, Range range, long base, long until)
+    static DeletedKeys between(Client client, List<Range> ranges, long base, long until)
             throws InterruptedException {
         DeletedKeys deleted = new DeletedKeys();
-        if (until > base) {
+        for (Range range : until > base ? ranges : List.<Range>of()) {
             try (Watcher watcher = client.watch(Watch.of(range).from(base + 1).withProgress())) {
                 deleted.read(watcher, until);
             } catch (CallException.Compacted compacted) {
@@ -87,7 +88,7 @@ final class DeletedKeys {
     }
 
     boolean contains(ByteString key) {
-        return size > 0 && Arrays.binarySearch(hashes, 0, size, hash(key)) >= 0;
+        return Arrays.binarySearch(hashes, 0, size, hash(key)) >= 0;
     }
 
     private static long hash(ByteString key) {

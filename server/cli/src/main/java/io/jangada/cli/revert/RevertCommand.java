@@ -1,6 +1,8 @@
 package io.jangada.cli.revert;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.api.jangadapb.AdminGrpc;
+import io.jangada.api.jangadapb.RevisionAtRequest;
 import io.jangada.cli.args.CommandFlags;
 import io.jangada.cli.args.GlobalFlags;
 import io.jangada.cli.pairs.PairSource;
@@ -10,13 +12,13 @@ import io.jangada.cli.text.CommandException;
 import io.jangada.cli.tool.BackupReader;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
-import io.jangada.client.Operation;
 import io.jangada.client.Range;
 import io.jangada.client.Result;
+import io.jangada.client.UnaryCaller;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 
 /** Runs {@code revert}: computes the whole difference, and with {@code --yes} then writes it. */
 public final class RevertCommand {
@@ -27,8 +29,14 @@ public final class RevertCommand {
     private final Map<String, String> environment;
     private final CommandConsole console;
     private final RevertPrinter printer;
-    private final Range range;
+    private final KeySelection keys;
     private final RevertTotals totals = new RevertTotals();
+
+    /** The revision that the difference is computed from. */
+    private long base;
+
+    /** The flags with which another run computes the same difference. */
+    private String pinFlags = "";
 
     /** Validates the flags. */
     public RevertCommand(
@@ -39,7 +47,7 @@ public final class RevertCommand {
         this.options = RevertOptions.of(flags);
         this.environment = environment;
         this.console = console;
-        this.range = Range.prefix(options.prefix());
+        this.keys = KeySelection.of(options.prefixes(), options.patterns());
         settings.requireFormat("simple", "json");
         this.printer =
                 settings.format().equals("json")
@@ -55,15 +63,17 @@ public final class RevertCommand {
                 return 0;
             }
             try (PlanFile plan = new PlanFile(temporaryDirectory())) {
-                apply(client, plan, plan(client, plan));
+                plan(client, plan);
+                apply(client, plan);
             }
             return totals.skipped == 0 ? 0 : EXIT_SKIPPED;
         } catch (CallException failure) {
             if (failure.code().equals("PERMISSION_DENIED")) {
                 throw new CommandException(
-                        "etcdserver: permission denied; revert must read the whole prefix, and with"
-                                + " --yes write the keys that differ and the other keys of their"
-                                + " leases");
+                        "etcdserver: permission denied; revert must read each prefix, and each"
+                            + " pattern up to its first *. --yes must write the keys that differ"
+                            + " and the other keys of their leases. --to-time needs root or"
+                            + " --from");
             }
             throw failure;
         } finally {
@@ -76,102 +86,66 @@ public final class RevertCommand {
         return Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
     }
 
-    /**
-     * What another run needs to compute the same difference.
-     *
-     * @param toRevision 0 if the flags already name a moment
-     */
-    private record Pin(long baseRevision, long toRevision) {
-        String flags() {
-            return "--base-revision "
-                    + baseRevision
-                    + (toRevision == 0 ? "" : " --to-revision " + toRevision);
-        }
-    }
-
     /** Prints the difference, and gives its writes to {@code plan}. */
-    private Pin plan(Client client, RevertPlanner.Plan plan) throws InterruptedException {
-        Result.Header cluster = probe(client, 0);
-        long base = options.baseRevision() == 0 ? cluster.revision() : options.baseRevision();
-        requireReadable(
-                client,
-                "--base-revision",
-                base,
-                cluster,
-                "preview the difference again without it");
-        Pin pin = new Pin(base, 0);
+    private void plan(Client client, RevertPlanner.Plan plan) throws InterruptedException {
+        Result.Header cluster = StorePairs.header(client, keys.ranges().getFirst());
+        base = StorePairs.resolve("--base-revision", options.baseRevision(), cluster);
+        pinFlags = "--base-revision " + base;
+        PairSource current =
+                pairsAt(client, "--base-revision", base, "preview the difference again without it");
+        var planner = new RevertPlanner(options, new LiveLeases(client), printer, totals, plan);
         String from = options.from();
         if (from == null) {
-            long revision = options.toRevision();
-            requireReadable(
-                    client,
-                    "--to-revision",
-                    revision,
-                    cluster,
-                    "read it from a backup with --from");
-            if (revision > base) {
+            String time = options.toTime();
+            String name = time == null ? "--to-revision" : "that time's revision";
+            long revision = time == null ? options.toRevision() : revisionAt(client, time);
+            if (StorePairs.resolve(name, revision, cluster) > base) {
                 throw new CommandException(
-                        "--to-revision %d is after --base-revision %d".formatted(revision, base));
+                        "%s %d is after --base-revision %d".formatted(name, revision, base));
             }
-            compare(client, base, revision, pairsAt(client, revision), plan);
+            var target = pairsAt(client, name, revision, "read it from a backup with --from");
+            printer.start(base, revision);
+            planner.run(keys, current, target);
         } else {
-            var origin =
-                    new BackupReader.Origin(
-                            from, options.keyFile(), options.toRevision(), options.toTime());
-            AtomicLong reached = new AtomicLong();
             BackupReader.read(
-                    origin,
-                    range,
+                    new BackupReader.Origin(
+                            from, options.keyFile(), options.toRevision(), options.toTime()),
+                    Range.between(keys.ranges().getFirst().key(), keys.ranges().getLast().end()),
                     backup -> {
-                        reached.set(backup.revision());
+                        if (options.toRevision() == 0 && options.toTime() == null) {
+                            // A continuous backup has a newer end by the next run.
+                            pinFlags += " --to-revision " + backup.revision();
+                        }
                         noteOrigin(backup.clusterId(), cluster.clusterId());
-                        compare(client, base, backup.revision(), backup, plan);
+                        printer.start(base, backup.revision());
+                        planner.run(keys, current, backup);
                     });
-            if (options.toRevision() == 0 && options.toTime() == null) {
-                // A continuous backup has a newer end by the next run.
-                pin = new Pin(base, reached.get());
-            }
         }
-        printer.planned(totals, pin.flags());
+        printer.planned(totals, pinFlags);
         printer.flush();
-        return pin;
     }
 
-    private PairSource pairsAt(Client client, long revision) {
-        return new StorePairs(
-                client,
-                range,
-                revision,
-                "revision "
-                        + revision
-                        + " was compacted while revert was reading it, and nothing was"
-                        + " changed; run revert again, with --from if the history is gone");
+    private PairSource pairsAt(Client client, String name, long revision, String advice) {
+        String compacted = "%s %d has been compacted; %s".formatted(name, revision, advice);
+        return new StorePairs(client, keys.ranges(), revision, compacted);
     }
 
-    private Result.Header probe(Client client, long revision) {
-        return client.get(
-                        Operation.Get.of(Range.key(range.key()))
-                                .atRevision(revision)
-                                .countingOnly())
-                .header();
-    }
-
-    private void requireReadable(
-            Client client, String flag, long revision, Result.Header cluster, String advice) {
-        if (revision > cluster.revision()) {
-            throw new CommandException(
-                    "%s %d is in the future; the cluster is at revision %d"
-                            .formatted(flag, revision, cluster.revision()));
-        }
+    private static long revisionAt(Client client, String time) {
+        var request = RevisionAtRequest.newBuilder().setEpochSecond(BackupReader.epochSecond(time));
         try {
-            probe(client, revision);
-        } catch (CallException failure) {
-            if (StorePairs.isCompacted(failure)) {
-                throw new CommandException(
-                        "%s %d has been compacted; %s".formatted(flag, revision, advice));
+            var found =
+                    new UnaryCaller(client).call(AdminGrpc.getRevisionAtMethod(), request.build());
+            if (found.getRevision() > 0) {
+                return found.getRevision();
             }
-            throw failure;
+        } catch (CallException failure) {
+            if (!failure.code().equals("UNIMPLEMENTED")) {
+                throw failure;
+            }
         }
+        throw new CommandException(
+                "the server knows no revision at that time: a member remembers one day since its"
+                    + " start, and etcd none; ask another member, or use --to-revision or --from");
     }
 
     private void noteOrigin(long backupCluster, long cluster) {
@@ -188,19 +162,14 @@ public final class RevertCommand {
         }
     }
 
-    private void compare(
-            Client client, long base, long toRevision, PairSource target, RevertPlanner.Plan plan)
-            throws InterruptedException {
-        printer.start(base, toRevision);
-        printer.flush();
-        new RevertPlanner(options, new LiveLeases(client), printer, totals, plan)
-                .run(pairsAt(client, base), target);
-    }
-
     @SuppressWarnings("try")
-    private void apply(Client client, PlanFile plan, Pin pin) throws InterruptedException {
-        long until = totals.creates == 0 ? pin.baseRevision : probe(client, 0).revision();
-        DeletedKeys deleted = DeletedKeys.between(client, range, pin.baseRevision, until);
+    private void apply(Client client, PlanFile plan) throws InterruptedException {
+        List<Range> ranges = keys.ranges();
+        long until =
+                totals.creates == 0
+                        ? base
+                        : StorePairs.header(client, ranges.getFirst()).revision();
+        DeletedKeys deleted = DeletedKeys.between(client, ranges, base, until);
         GuardedWriter writer = new GuardedWriter(client, options, deleted, printer, totals);
         try (ProgressLine progress = ProgressLine.onTerminal(console::err)) {
             plan.forEachTransaction(writes -> {
@@ -215,16 +184,14 @@ public final class RevertCommand {
         } catch (CallException | CommandException | InterruptedException stopped) {
             console.err(
                     "warning: stopped with %s; to resume, add: %s\n"
-                            .formatted(describeProgress(), pin.flags()));
+                            .formatted(describeProgress(), pinFlags));
             throw stopped;
         }
         printer.applied(totals);
     }
 
     private String describeProgress() {
-        return (totals.reverted + totals.alreadyReverted)
-                + " of "
-                + totals.writes()
-                + " keys reverted";
+        long done = totals.reverted + totals.alreadyReverted;
+        return done + " of " + totals.writes() + " keys reverted";
     }
 }

@@ -1,23 +1,25 @@
 package io.jangada.cli.revert;
 
-import com.google.protobuf.ByteString;
-
 import io.jangada.cli.args.CommandFlags;
 import io.jangada.cli.text.ByteText;
 import io.jangada.cli.text.CommandException;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
+
 /**
  * The validated flags of {@code revert}. Strings are {@link ByteText}.
  *
- * @param prefix empty for all keys
+ * @param prefixes the empty one stands for all keys
  * @param from the backup to read; null for the store's history
  * @param toRevision 0 if not given
  * @param baseRevision the revision to compute the difference from; 0 for the current one
  */
 record RevertOptions(
-        ByteString prefix,
+        List<String> prefixes,
+        List<String> patterns,
+        boolean onlyDeleted,
         @Nullable String from,
         @Nullable String keyFile,
         long toRevision,
@@ -36,9 +38,24 @@ record RevertOptions(
 
     static RevertOptions of(CommandFlags flags) {
         flags.requireArguments(0, "revert accepts no arguments; name the keys with --prefix");
+        List<String> prefixes = flags.list("--prefix", List.of());
+        List<String> patterns = flags.list("--pattern", List.of());
+        boolean namesKeys = !prefixes.isEmpty() || !patterns.isEmpty();
+        if (namesKeys && flags.isEnabled("--all-keys")) {
+            throw new CommandException("--all-keys excludes --prefix and --pattern");
+        }
+        // An unset shell variable must not select the whole store.
+        if (namesKeys
+                ? prefixes.contains("") || patterns.contains("")
+                : !flags.isEnabled("--all-keys")) {
+            throw new CommandException(
+                    "revert needs a --prefix that is not empty, such a --pattern, or --all-keys");
+        }
         RevertOptions options =
                 new RevertOptions(
-                        parsePrefix(flags),
+                        namesKeys ? prefixes : List.of(""),
+                        patterns,
+                        flags.isEnabled("--only-deleted"),
                         optionalText(flags, "--from"),
                         optionalText(flags, "--backup-key-file"),
                         positive(flags, "--to-revision", 0),
@@ -51,51 +68,26 @@ record RevertOptions(
         if (options.toTime != null && options.toRevision != 0) {
             throw new CommandException("give either --to-time or --to-revision, not both");
         }
-        if (options.from == null && options.toTime != null) {
-            throw new CommandException(
-                    "--to-time needs --from with a continuous backup; the store's history has no"
-                            + " times");
-        }
         if (options.from == null && options.keyFile != null) {
             throw new CommandException("--backup-key-file needs --from");
         }
-        if (options.from == null && options.toRevision == 0) {
-            throw new CommandException("revert needs --to-revision, or --from with a backup");
+        if (options.from == null && options.toRevision == 0 && options.toTime == null) {
+            throw new CommandException("revert needs --to-revision, --to-time, or --from");
         }
         return options;
     }
 
-    /** An unset shell variable must not select the whole store. */
-    private static ByteString parsePrefix(CommandFlags flags) {
-        String prefix = flags.text("--prefix", "");
-        if (flags.isEnabled("--all-keys")) {
-            if (flags.values().containsKey("--prefix")) {
-                throw new CommandException("give either --prefix or --all-keys, not both");
-            }
-        } else if (prefix.isEmpty()) {
-            throw new CommandException(
-                    "revert needs a --prefix that is not empty, or --all-keys for the whole store");
-        }
-        return ByteText.toByteString(prefix);
-    }
-
     private static @Nullable String optionalText(CommandFlags flags, String name) {
-        if (!flags.values().containsKey(name)) {
-            return null;
-        }
-        String text = flags.text(name, "");
-        if (text.isBlank()) {
+        String text = (String) flags.values().get(name);
+        if (text != null && text.isBlank()) {
             throw new CommandException(name + " must not be empty");
         }
         return text;
     }
 
     private static long positive(CommandFlags flags, String name, long fallback) {
-        if (!flags.values().containsKey(name)) {
-            return fallback;
-        }
-        String text = flags.text(name, "");
-        if (!text.matches("[1-9]\\d{0,17}")) {
+        String text = flags.text(name, Long.toString(fallback));
+        if (flags.values().containsKey(name) && !text.matches("[1-9]\\d{0,17}")) {
             throw new CommandException(
                     name + " must be a positive integer, was " + ByteText.quote(text));
         }

@@ -41,34 +41,36 @@ final class RevertPlanner {
         this.plan = plan;
     }
 
-    void run(PairSource base, PairSource target) throws InterruptedException {
+    void run(KeySelection keys, PairSource base, PairSource target) throws InterruptedException {
+        printer.flush(); // The heading, since the first difference can take long.
         PairMerge.run(
                 base,
                 target,
                 (current, wanted) -> {
-                    if (wanted == null) {
-                        planDelete(Objects.requireNonNull(current));
+                    KeyValue either = Objects.requireNonNull(current == null ? wanted : current);
+                    if (!keys.contains(either.key())) {
+                        return;
+                    }
+                    if (current != null && options.onlyDeleted()) {
+                        totals.unchanged++;
+                    } else if (wanted == null) {
+                        totals.deletes++;
+                        add(either, new KeyWrite(either.key(), either.modRevision(), null, 0), 0);
                     } else {
                         planPut(current, wanted);
                     }
                 });
     }
 
-    private void planDelete(KeyValue current) {
-        totals.deletes++;
-        add(current, new KeyWrite(current.key(), current.modRevision(), null, 0), 0);
-    }
-
     private void planPut(@Nullable KeyValue current, KeyValue wanted) {
         long modRevision = current == null ? 0 : current.modRevision();
         KeyWrite write = new KeyWrite(wanted.key(), modRevision, wanted.value(), wanted.lease());
-        if (write.isSatisfiedBy(current)) {
+        boolean isSatisfied = write.isSatisfiedBy(current);
+        boolean leaseIsGone = !isSatisfied && leases.isGone(write.lease());
+        // A key that its owner has written again keeps its new lease.
+        if (isSatisfied
+                || (leaseIsGone && current != null && current.value().equals(wanted.value()))) {
             totals.unchanged++;
-            return;
-        }
-        boolean leaseIsGone = leases.isGone(write.lease());
-        if (leaseIsGone && current != null && current.value().equals(wanted.value())) {
-            totals.unchanged++; // Its owner has written it again, and keeps its new lease.
         } else if (leaseIsGone && !options.detachLeases()) {
             totals.skipped++;
             printer.skipped(write, SkipReason.LEASE_GONE);

@@ -3,10 +3,13 @@ package io.jangada.cli.revert;
 import com.google.protobuf.ByteString;
 
 import io.jangada.cli.pairs.PairText;
+import io.jangada.cli.text.ByteText;
 import io.jangada.cli.text.CommandConsole;
 import io.jangada.client.KeyValue;
 
 import org.jspecify.annotations.Nullable;
+
+import java.util.StringJoiner;
 
 /** Prints a revert for a terminal: one line for each key, quoted and cut. */
 final class SimpleRevertPrinter extends RevertPrinter {
@@ -22,15 +25,19 @@ final class SimpleRevertPrinter extends RevertPrinter {
 
     @Override
     void start(long baseRevision, long toRevision) {
+        StringJoiner keys = new StringJoiner(", ");
+        for (String prefix : options.prefixes()) {
+            keys.add(prefix.isEmpty() ? "all keys" : "the prefix " + quote(prefix));
+        }
+        options.patterns().forEach(pattern -> keys.add("the pattern " + quote(pattern)));
+        String origin = options.from() == null ? "" : " of the backup";
         line(
                 "Difference of %s from revision %d to revision %d%s:"
-                        .formatted(
-                                options.prefix().isEmpty()
-                                        ? "all keys"
-                                        : "the prefix " + text.key(options.prefix()),
-                                baseRevision,
-                                toRevision,
-                                options.from() == null ? "" : " of the backup"));
+                        .formatted(keys, baseRevision, toRevision, origin));
+    }
+
+    private String quote(String key) {
+        return text.key(ByteText.toByteString(key));
     }
 
     @Override

@@ -92,6 +92,15 @@ public final class BackupReader {
         }
     }
 
+    /** Parses the value of {@code --to-time}, which is {@link ByteText}. */
+    public static long epochSecond(String time) {
+        try {
+            return RestorePointOptions.parseTime(time).time().getEpochSecond();
+        } catch (StartupException malformed) {
+            throw new CommandException(malformed.userMessage());
+        }
+    }
+
     private void read(RestorePoint point) throws StartupException {
         try {
             if (CopyReader.isDataDirectory(from)) {

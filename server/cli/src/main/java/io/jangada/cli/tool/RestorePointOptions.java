@@ -55,7 +55,7 @@ final class RestorePointOptions {
     }
 
     /** Accepts ISO 8601, also with the spaces that date, git and Go print. */
-    static RestorePoint parseTime(String text) throws StartupException {
+    static RestorePoint.AtTime parseTime(String text) throws StartupException {
         Matcher parts = TIME.matcher(text.strip());
         try {
             if (parts.matches()) {

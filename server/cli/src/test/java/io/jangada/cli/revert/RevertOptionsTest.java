@@ -21,8 +21,10 @@ final class RevertOptionsTest {
     @CsvSource({
         "--to-revision 2, needs a --prefix that is not empty",
         "--prefix= --to-revision 2, needs a --prefix that is not empty",
-        "--prefix= --all-keys --to-revision 2, either --prefix or --all-keys",
-        "--prefix a --prefix=b --to-revision 2, --prefix takes one value",
+        "--prefix= --all-keys --to-revision 2, --all-keys excludes --prefix",
+        "--pattern a --all-keys --to-revision 2, --all-keys excludes --prefix and --pattern",
+        "--prefix a --prefix= --to-revision 2, needs a --prefix that is not empty",
+        "--prefix a --pattern= --to-revision 2, such a --pattern",
         "--prefix p --to-revision 2 --to-revision 3, --to-revision takes one value",
         "--prefix p --from a --from b, --from takes one value",
         "--prefix p --from a --to-time x --to-time y, --to-time takes one value",
@@ -35,7 +37,6 @@ final class RevertOptionsTest {
         "--prefix p --to-revision 2 --max-txn-ops -1, --max-txn-ops must be a positive integer",
         "--prefix p --to-revision 2 --from=, --from must not be empty",
         "--prefix p --from b --to-time=, --to-time must not be empty",
-        "--prefix p --to-time 2030-01-31T12:00:00Z, --to-time needs --from",
         "--prefix p --from b --to-time 2030-01-31T12:00:00Z --to-revision 2, not both"
     })
     void namesTheMistake(String flags, String message) {
@@ -46,7 +47,7 @@ final class RevertOptionsTest {
 
     @Test
     void selectsTheWholeStoreOnRequest() {
-        assertThat(parse("--all-keys --to-revision 2").prefix().isEmpty()).isTrue();
+        assertThat(parse("--all-keys --to-revision 2").prefixes()).containsExactly("");
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.jangada.client.Watcher;
 import io.jangada.server.support.CommandResult;
 import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.TestMember;
+import io.jangada.testing.Await;
 
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -37,6 +38,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,6 +47,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** {@code jangada revert} against a member and against etcd. */
 @Tag("long")
@@ -58,6 +61,23 @@ final class RevertTest {
         Server start(Path folder) throws Exception {
             TestMember member = TestMember.start(folder, "--bcrypt-cost=4");
             return new Server("127.0.0.1:" + member.address().getPort(), member);
+        }
+
+        @Test
+        void goesBackToATimeWithoutABackup() {
+            Cases cases = this;
+            long good = cases.put("p/a", "good");
+            AtomicReference<String> flag = new AtomicReference<>();
+            Await.until(() -> {
+                flag.set("--to-time " + Instant.now());
+                return cases.revert(flag.get()).out().contains("to revision " + good + ":");
+            });
+            Instant seen = Instant.now();
+            Await.until(() -> Instant.now().getEpochSecond() > seen.getEpochSecond());
+            cases.put("p/a", "bad");
+
+            assertThat(cases.revert("--yes " + flag.get()).exit()).isZero();
+            assertThat(cases.keys()).containsExactly(entry("p/a", "good"));
         }
     }
 
@@ -145,6 +165,62 @@ final class RevertTest {
             assertThat(client.get("p0")).isPresent();
             assertThat(revert("--yes --to-revision " + good).out()).contains("nothing to write");
             assertThat(revision()).isEqualTo(base + 1);
+        }
+
+        @Test
+        void bringsBackOnlyTheDeletedKeysOfSeveralPatterns() {
+            List<String> lost =
+                    List.of("p/example.io/crs/shop/c", "p/namespaces/shop", "p/pods/shop/a");
+            List<String> others =
+                    List.of("p/namespaces/shop2", "p/pods/shop2/a", "p/pods/web/shop");
+            lost.forEach(key -> put(key, "good"));
+            others.forEach(key -> put(key, "good"));
+            long good = put("p/pods/shop/updated", "good");
+            lost.forEach(client::delete);
+            others.forEach(client::delete);
+            put("p/pods/shop/updated", "later");
+            put("p/pods/shop/created", "later");
+
+            CommandResult result =
+                    revert(
+                            "--yes --only-deleted --prefix p/none --pattern p/*/shop/ --pattern"
+                                    + " p/*/*/shop/ --pattern p/namespaces/shop --to-revision "
+                                    + good);
+
+            assertThat(result.out())
+                    .contains("3 to create, 0 to update, 0 to delete, 0 skipped, 2 unchanged.");
+            assertThat(keys())
+                    .hasSize(5)
+                    .containsKeys(lost.toArray(String[]::new))
+                    .contains(
+                            entry("p/pods/shop/updated", "later"),
+                            entry("p/pods/shop/created", "later"));
+        }
+
+        @Test
+        void revertsSeveralPrefixesAndGuardsEach() {
+            List.of("p/a/1", "p/b/1", "p/c/1").forEach(key -> put(key, "good"));
+            long good = put("p/c/passing", "good");
+            long base = client.delete(Operation.Delete.of(Range.prefix("p/"))).header().revision();
+            put("p/c/passing", "later");
+            client.delete("p/c/passing");
+
+            CommandResult result =
+                    revert(
+                            "--yes --prefix p/c/ --prefix p/a/ --prefix p/a/1 --prefix p/b/none"
+                                    + " --to-revision "
+                                    + good
+                                    + " --base-revision "
+                                    + base);
+
+            assertThat(result.out()).contains("skip   \"p/c/passing\"", "2 reverted");
+            assertThat(keys()).containsOnlyKeys("p/a/1", "p/c/1");
+        }
+
+        @Test
+        void explainsATimeThatTheServerDoesNotKnow() {
+            assertFails("--to-time 2020-01-31T12:00:00Z", "knows no revision at that time");
+            assertFails("--to-time yesterday", "a time with a zone");
         }
 
         @Test
@@ -330,6 +406,9 @@ final class RevertTest {
 
         @Test
         void explainsRevisionsThatCannotBeRead() {
+            for (int i = 0; i < 20; i++) {
+                put("p/beyond the first page " + i, "x");
+            }
             long old = put("p/a", "1");
             long good = put("p/a", "2");
             long now = put("p/a", "3");
@@ -350,7 +429,7 @@ final class RevertTest {
                             "Difference of",
                             () -> client.compact(now, true));
             assertThat(during.exit()).isEqualTo(1);
-            assertThat(during.err()).contains("compacted while revert was reading it");
+            assertThat(during.err()).contains("--to-revision " + good + " has been compacted");
             assertThat(revision()).isEqualTo(now);
         }
 

@@ -19,6 +19,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.datadir.PodDirectory;
 import io.jangada.server.datadir.RootPasswordFile;
 import io.jangada.server.datadir.StoreScrubber;
+import io.jangada.server.etcd.maintenance.RevisionTimes;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.server.schedule.BackgroundJobs;
@@ -207,6 +208,11 @@ final class Housekeeping implements AutoCloseable {
     /** Waits until the member's attributes are published. Returns false if that failed. */
     boolean publishAttributes() {
         return publisher.publish().join();
+    }
+
+    RevisionTimes sampleRevisions(RevisionTimes times) {
+        background.newSlot("sampling the revision").repeat(times::runTurn);
+        return times;
     }
 
     LeaseTimer leases() {

@@ -44,6 +44,7 @@ import io.jangada.server.etcd.lock.EtcdLockService;
 import io.jangada.server.etcd.maintenance.BackupNowService;
 import io.jangada.server.etcd.maintenance.HealthService;
 import io.jangada.server.etcd.maintenance.MaintenanceService;
+import io.jangada.server.etcd.maintenance.RevisionTimes;
 import io.jangada.server.etcd.maintenance.StopAdvisor;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
@@ -233,6 +234,7 @@ final class MemberServices implements AutoCloseable {
                         cluster,
                         new ReadmissionService(executor, cluster, lifecycle.bootGuard()),
                         new BackupNowService(executor, this::backupUploader),
+                        housekeeping.sampleRevisions(new RevisionTimes(executor)),
                         new WatchService(executor, state.watches, limits, activity),
                         new LeaseService(executor, leaseRenewals),
                         new EtcdLockService(executor, state.watches, state.claims),

@@ -189,6 +189,7 @@ final class AuditedMemberTest {
                             AuthEnable AuthDisable UserAdd UserDelete UserChangePassword
                             UserGrantRole UserRevokeRole RoleAdd RoleDelete
                             RoleGrantPermission RoleRevokePermission MemberReadmit BackupNow
+                            RevisionAt
                             Verify Promote Switchover Cancel Rejoin Fence Probe
                             """
                                     .split("\\s"));

@@ -166,12 +166,12 @@ final class BrowserGuardTest {
     private static String upgrade(TestMember member, String header) throws IOException {
         String request =
                 "GET /v3/watch HTTP/1.1\r\n"
-                    + "Host: db:2379\r\n"
-                    + "Origin: http://db:2379\r\n"
-                    + "Connection: Upgrade\r\n"
-                    + "Upgrade: websocket\r\n"
-                    + "Sec-WebSocket-Version: 13\r\n"
-                    + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
+                        + "Host: db:2379\r\n"
+                        + "Origin: http://db:2379\r\n"
+                        + "Connection: Upgrade\r\n"
+                        + "Upgrade: websocket\r\n"
+                        + "Sec-WebSocket-Version: 13\r\n"
+                        + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n"
                         + header
                         + "\r\n";
         try (Socket socket =

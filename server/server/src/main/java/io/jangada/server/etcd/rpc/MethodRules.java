@@ -61,7 +61,7 @@ record MethodRules(
         MAINTAINS_MEMBER(
                 """
                 Maintenance/Defragment Maintenance/Snapshot Maintenance/Hash Maintenance/HashKV
-                Activity/Top Admin/BackupNow Standby/Status Standby/Verify\
+                Activity/Top Admin/BackupNow Admin/RevisionAt Standby/Status Standby/Verify\
                 """),
 
         /** Administrative, but its service decides who may call it. */
