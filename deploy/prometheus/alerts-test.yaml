@@ -506,6 +506,55 @@ tests:
               summary: The standby jangada has stopped following its source.
               runbook: docs/operate/standby.md#if-it-has-stopped
 
+  - interval: 1m
+    input_series:
+      - series: jangada_standby_source_lost{job="jangada", instance="a"}
+        values: 0x5 1x4 0x20
+      - series: jangada_standby_problem{job="jangada", instance="a"}
+        values: 0 1 0x3 1x24
+      - series: jangada_standby_problem{job="jangada", instance="b"}
+        values: 0x30
+      - series: jangada_standby_state{job="jangada-2", instance="c", state="fenced"}
+        values: 0x10 1x20
+    alert_rule_test:
+      - {alertname: JangadaStandbyLostSource, eval_time: 5m, exp_alerts: []}
+      - alertname: JangadaStandbyLostSource
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: jangada}
+            exp_annotations:
+              summary: The standby jangada has lost its source, so its watches get no events.
+              runbook: docs/operate/standby.md#if-it-loses-its-source
+      - {alertname: JangadaStandbyProblem, eval_time: 1m, exp_alerts: []}
+      - {alertname: JangadaStandbyProblem, eval_time: 9m, exp_alerts: []}
+      - alertname: JangadaStandbyProblem
+        eval_time: 13m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada}
+            exp_annotations:
+              summary: jangada is fenced or has a problem, which "jangada standby status" names.
+              runbook: docs/operate/standby.md#if-it-falls-behind
+          - exp_labels: {severity: warning, job: jangada-2}
+            exp_annotations:
+              summary: jangada-2 is fenced or has a problem, which "jangada standby status" names.
+              runbook: docs/operate/standby.md#if-it-falls-behind
+
+  - interval: 1m
+    input_series:
+      - series: jangada_disk_free_bytes{job="jangada", instance="a"}
+        values: 100x9 80x10
+      - series: jangada_disk_total_bytes{job="jangada", instance="a"}
+        values: 1000x20
+    alert_rule_test:
+      - {alertname: JangadaDiskNearlyFull, eval_time: 14m, exp_alerts: []}
+      - alertname: JangadaDiskNearlyFull
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: jangada, instance: a}
+            exp_annotations:
+              summary: Only 8% of the disk of member a is free.
+              runbook: docs/operate/limits.md#the-disk-is-full
+
   # A standby's backup is watched once it has a copy.
   - interval: 1m
     input_series:

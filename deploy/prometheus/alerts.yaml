@@ -68,6 +68,17 @@ groups:
           summary: Member {{ $labels.instance }} rejects writes, because its disk is full.
           runbook: docs/operate/limits.md#the-disk-is-full
 
+      - alert: JangadaDiskNearlyFull
+        expr: >-
+          jangada_disk_free_bytes{job=~".*jangada.*"}
+          / jangada_disk_total_bytes{job=~".*jangada.*"} < 0.1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Only {{ $value | humanizePercentage }} of the disk of member {{ $labels.instance }} is free.
+          runbook: docs/operate/limits.md#the-disk-is-full
+
       - alert: JangadaMemberStalled
         # A stage that stalls again and again is not seen by every scrape.
         expr: avg_over_time(jangada_stalled{job=~".*jangada.*"}[2m]) >= 0.5
@@ -258,6 +269,28 @@ groups:
           severity: warning
         annotations:
           summary: The standby {{ $labels.job }} is more than a minute behind its source.
+          runbook: docs/operate/standby.md#if-it-falls-behind
+
+      # The members have already waited out a short outage.
+      - alert: JangadaStandbyLostSource
+        expr: max by (job) (jangada_standby_source_lost{job=~".*jangada.*"}) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: The standby {{ $labels.job }} has lost its source, so its watches get no events.
+          runbook: docs/operate/standby.md#if-it-loses-its-source
+
+      # Most problems are known only to the leader.
+      - alert: JangadaStandbyProblem
+        expr: >-
+          (max by (job) (jangada_standby_problem{job=~".*jangada.*"}) == 1
+          or max by (job) (jangada_standby_state{job=~".*jangada.*", state="fenced"}) == 1)
+          unless max by (job) (jangada_standby_source_lost{job=~".*jangada.*"}) == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: '{{ $labels.job }} is fenced or has a problem, which "jangada standby status" names.'
           runbook: docs/operate/standby.md#if-it-falls-behind
 
       - alert: JangadaStandbyStopped

@@ -169,6 +169,19 @@ public record Histories(List<History> all) {
         return found;
     }
 
+    /** Returns the number of changes after revision {@code from}, up to {@code to}. */
+    public long changesBetween(long from, long to) {
+        long changes = to - from;
+        for (History each : all) {
+            changes -=
+                    Math.max(
+                            0,
+                            Math.min(to, each.firstRevision())
+                                    - Math.max(from, each.forkRevision()));
+        }
+        return changes;
+    }
+
     /** Appends a child of the current history, and drops the oldest one if there are too many. */
     public Histories with(History child) {
         List<History> next = new ArrayList<>(all);

@@ -178,9 +178,9 @@ final class GrpcCall extends ServiceCall implements CallSlot.Compactable {
         ClientKind client = behind ? clientKind() : ClientKind.OTHER;
         if (status.getCode() == Status.Code.UNAVAILABLE && isRepeatedOnlyByGrpc()) {
             stream().dismissClient(Dismissal.AT_ONCE);
-            exchange.refuse();
+            stream().refuse();
         } else if (client == ClientKind.JETCD && !responding) {
-            exchange.refuse();
+            stream().refuse();
         } else if (client.isBalancedByGrpc()) {
             stream().dismissClient(dismissalOf(client));
             super.finish(null, method().hasSingleResponse() ? NOT_SENT : status);

@@ -206,10 +206,13 @@ public final class Http2Exchange extends HttpExchange
         return http2.hasJustBecomeReady();
     }
 
-    @Override
-    void sendRefusal() {
-        dismissClient(Dismissal.FAILING_RECONNECT); // First, so that the retry goes elsewhere.
-        reset(Http2Error.REFUSED_STREAM);
+    /** Like {@link #reset}, and promises that nothing was done. The client loses its connection. */
+    public void refuse() {
+        if (!hasEnded()) {
+            closeResponse();
+            dismissClient(Dismissal.FAILING_RECONNECT); // First, so that the retry goes elsewhere.
+            reset(Http2Error.REFUSED_STREAM);
+        }
     }
 
     private void reset(Http2Error error) {

@@ -347,14 +347,6 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
         }
     }
 
-    /** Like {@link #reset}, and promises that nothing was done. The client loses its connection. */
-    public final void refuse() {
-        if (!hasEnded()) {
-            closeResponse();
-            sendRefusal();
-        }
-    }
-
     /** Returns whether the whole response was sent or the client has gone. Thread-safe. */
     public final boolean hasEnded() {
         return ended;
@@ -378,10 +370,6 @@ public abstract sealed class HttpExchange extends CallSlot permits Http1Exchange
     abstract void onLastWrite(Future<?> written);
 
     abstract void sendReset();
-
-    void sendRefusal() {
-        sendReset();
-    }
 
     /**
      * Called when the handler has read bytes that had to wait, so that the client may send more.

@@ -1,7 +1,5 @@
 package io.jangada.server.member;
 
-import static io.jangada.server.schedule.BackgroundJobs.UNTIL_WOKEN;
-
 import io.jangada.database.internal.timer.AutoCompaction;
 import io.jangada.database.internal.timer.HistoryStarter;
 import io.jangada.database.internal.timer.LeaseTimer;
@@ -28,8 +26,6 @@ import io.jangada.standby.source.Source;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -37,8 +33,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * member's clock; this class says what wakes it and when it starts. A new timer belongs here.
  */
 final class Housekeeping implements AutoCloseable {
-    private static final long COPY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-
     private final ServerConfig config;
     private final MemberState state;
     private final Replica replica;
@@ -55,7 +49,7 @@ final class Housekeeping implements AutoCloseable {
     private final AtomicBoolean caughtUp = new AtomicBoolean();
 
     // Owned by the apply thread.
-    private boolean wasFenced;
+    private boolean lackedCopy;
     private boolean wasReadOnly;
 
     /** Starts lease expiry. */
@@ -105,7 +99,7 @@ final class Housekeeping implements AutoCloseable {
                 historySlot.wake();
             }
             standby.onApplied();
-            followFence();
+            followStandby();
             leases.onApplied();
             publisher.onApplied();
         });
@@ -126,12 +120,15 @@ final class Housekeeping implements AutoCloseable {
                 .orElse(0);
     }
 
-    /** The readiness check ends the open calls of a fenced cluster, and updates its health. */
-    private void followFence() {
-        boolean isFenced = replica.standby().isFenced();
+    /**
+     * The readiness check ends open calls and updates the health after a fence, a copy or a
+     * promotion.
+     */
+    private void followStandby() {
+        boolean lacksCopy = replica.standby().missingCopy() != null;
         boolean isReadOnly = replica.isStandby();
-        if (isFenced != wasFenced || isReadOnly != wasReadOnly) {
-            wasFenced = isFenced;
+        if (lacksCopy != lackedCopy || isReadOnly != wasReadOnly) {
+            lackedCopy = lacksCopy;
             wasReadOnly = isReadOnly;
             readinessSlot.wake();
         }
@@ -180,20 +177,6 @@ final class Housekeeping implements AutoCloseable {
             scrubber.scheduleNextPass();
             background.newBlockingSlot("scrubbing the store").start(scrubber);
         }
-    }
-
-    /** Completes when a standby has its first copy, which can take hours. */
-    CompletableFuture<?> awaitFirstCopy() {
-        CompletableFuture<Void> copied = new CompletableFuture<>();
-        background
-                .newSlot("awaiting the first copy")
-                .repeat(() -> {
-                    if (replica.standby().missingCopy() == null) {
-                        copied.complete(null);
-                    }
-                    return copied.isDone() ? UNTIL_WOKEN : COPY_POLL_NANOS;
-                });
-        return copied;
     }
 
     /** Waits until a requested reset of root's password is done. Returns false if that failed. */

@@ -64,7 +64,7 @@ import io.jangada.server.monitor.MemoryMetrics;
 import io.jangada.server.monitor.PeerMetrics;
 import io.jangada.server.monitor.StoreMetrics;
 import io.jangada.server.tracing.Tracing;
-import io.jangada.standby.source.Source;
+import io.jangada.standby.etcd.EtcdSource;
 import io.jangada.tls.Tls;
 import io.jangada.transport.internal.connection.PeerRpcHandler;
 import io.jangada.transport.internal.connection.PeerTransport;
@@ -105,6 +105,7 @@ final class MemberServices implements AutoCloseable {
     private final @Nullable Tracing tracing;
     private volatile boolean ready;
     private volatile boolean stopping;
+    private boolean isAnnounced; // Guarded by this.
 
     /** Starts the services, which accept client connections on return. */
     MemberServices(
@@ -118,7 +119,7 @@ final class MemberServices implements AutoCloseable {
             throws StartupException {
         this.state = state;
         this.replica = replica;
-        Source source = StandbyParts.openSource(config, state);
+        EtcdSource source = StandbyParts.openSource(config, state);
         audit = config.audit() == null ? null : AuditLog.open(config.audit(), state.memory);
         if (audit != null) {
             state.removed.connect(audit::abort);
@@ -157,7 +158,7 @@ final class MemberServices implements AutoCloseable {
         AdmissionController admission = new AdmissionController(replica.tracker()::isOverloaded);
         state.machine.readLingerFrom(admission::lingerNanos);
         PeerMetrics peers = new PeerMetrics(replica.self(), transport);
-        MemberMetrics metrics = metrics(config, admission, walWriteLatency, peers);
+        MemberMetrics metrics = metrics(config, source, admission, walWriteLatency, peers);
         Tls clientTls = config.security().clients();
         CanStopEndpoint canStop =
                 new CanStopEndpoint(
@@ -257,10 +258,12 @@ final class MemberServices implements AutoCloseable {
 
     private MemberMetrics metrics(
             ServerConfig config,
+            EtcdSource source,
             AdmissionController admission,
             DurationHistogram walWriteLatency,
             PeerMetrics peers) {
-        StoreMetrics store = new StoreMetrics(state.store.database(), housekeeping.scrubber());
+        StoreMetrics store =
+                new StoreMetrics(state.store.database(), housekeeping.scrubber(), config.dataDir());
         return new MemberMetrics(
                 replica,
                 admission,
@@ -270,7 +273,7 @@ final class MemberServices implements AutoCloseable {
                         replica.counters()::write,
                         state.watches::write,
                         peers::write,
-                        new CertificateMetrics(config.security())::write,
+                        new CertificateMetrics(config.security(), source)::write,
                         new MemoryMetrics(
                                         state.budget,
                                         state.memory,
@@ -325,8 +328,11 @@ final class MemberServices implements AutoCloseable {
                 housekeeping.onCaughtUp();
                 state.tokens.markCaughtUp();
                 ready = true;
+                String missing = replica.standby().missingCopy();
+                if (missing != null) {
+                    LOG.log(Level.INFO, NOT_READY + missing);
+                }
                 updateHealth();
-                announceReady();
                 return true;
             }
             if (System.nanoTime() - lastLogNanos >= NOT_READY_LOG_INTERVAL_NANOS) {
@@ -345,18 +351,6 @@ final class MemberServices implements AutoCloseable {
         return false;
     }
 
-    /** Logs etcd's ready line, which tools wait for, once the member serves keys. */
-    private void announceReady() {
-        Runnable announce = () -> LOG.log(Level.INFO, "ready to serve client requests");
-        String missing = replica.standby().missingCopy();
-        if (missing == null) {
-            announce.run();
-        } else {
-            LOG.log(Level.INFO, NOT_READY + missing);
-            CompletableFuture<?> _ = housekeeping.awaitFirstCopy().thenRun(announce);
-        }
-    }
-
     private void followReadiness() {
         if (replica.serving().cannotServe() || replica.isStandby()) {
             services.checks().reviewOpenCalls();
@@ -364,12 +358,13 @@ final class MemberServices implements AutoCloseable {
         updateHealth();
     }
 
+    /** Also logs etcd's ready line, which tools wait for, once the member serves keys. */
     private synchronized void updateHealth() {
-        health.setServing(
-                ready
-                        && !stopping
-                        && replica.health().takesTraffic()
-                        && !replica.standby().isFenced());
+        health.setServing(ready && !stopping && replica.health().takesTraffic());
+        if (ready && !isAnnounced && replica.standby().missingCopy() == null) {
+            isAnnounced = true;
+            LOG.log(Level.INFO, "ready to serve client requests");
+        }
     }
 
     private boolean tryLinearizableRead() {

@@ -20,6 +20,9 @@ final class ReadinessMonitor {
     /** Corrects the health after a loss that was too short for a tick of the node to see. */
     private static final long READY_POLL_MILLIS = 10_000;
 
+    /** Nothing wakes it when a standby loses its source. */
+    private static final long STANDBY_POLL_MILLIS = 1000;
+
     private static final long NOT_READY_POLL_MILLIS = 50;
 
     private final ServingTracker tracker;
@@ -57,7 +60,8 @@ final class ReadinessMonitor {
         boolean ready = state.isReady() && !tracker.isStarting();
         afterPoll.run();
         log(state);
-        return TimeUnit.MILLISECONDS.toNanos(ready ? READY_POLL_MILLIS : NOT_READY_POLL_MILLIS);
+        long readyMillis = state.isReadOnly() ? STANDBY_POLL_MILLIS : READY_POLL_MILLIS;
+        return TimeUnit.MILLISECONDS.toNanos(ready ? readyMillis : NOT_READY_POLL_MILLIS);
     }
 
     /** An election and a stop have log lines of their own. */

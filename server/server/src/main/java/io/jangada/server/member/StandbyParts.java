@@ -113,7 +113,7 @@ final class StandbyParts {
         barrierSlot.start(barrier);
     }
 
-    static Source openSource(ServerConfig config, MemberState state) throws StartupException {
+    static EtcdSource openSource(ServerConfig config, MemberState state) throws StartupException {
         String conflict =
                 FollowFlagCheck.check(config.source().toString(), state.machine.standby().state());
         if (conflict != null) {

@@ -4,10 +4,13 @@ import static io.jangada.server.metrics.PrometheusWriter.labels;
 
 import io.jangada.server.config.SecurityConfig;
 import io.jangada.server.metrics.PrometheusWriter;
+import io.jangada.standby.etcd.EtcdSource;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
 import io.jangada.transport.PeerTls;
+
+import org.jspecify.annotations.Nullable;
 
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
@@ -21,7 +24,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * Exports when each certificate in use expires. A scrape reloads changed files as a handshake does,
  * so it reports the certificates that the next connection gets.
  */
-public record CertificateMetrics(SecurityConfig security) {
+public record CertificateMetrics(SecurityConfig security, EtcdSource source) {
     private static final String NAME = "jangada_certificate_expiry_timestamp_seconds";
 
     public void write(PrometheusWriter out) {
@@ -37,6 +40,8 @@ public record CertificateMetrics(SecurityConfig security) {
             write(out, "peer-client", chain(peers.asks()));
             write(out, "peer-ca", authorities(peers.trust()));
         }
+        write(out, "follow", chain(source.identity()));
+        write(out, "follow-ca", authorities(source.trust()));
     }
 
     private static void write(
@@ -54,11 +59,11 @@ public record CertificateMetrics(SecurityConfig security) {
         series.forEach((labels, expiry) -> out.sample(labels, expiry.longValue()));
     }
 
-    private static List<X509Certificate> chain(X509ExtendedKeyManager keys) {
+    private static List<X509Certificate> chain(@Nullable X509ExtendedKeyManager keys) {
         return keys instanceof Identity identity ? identity.chain() : List.of();
     }
 
-    private static List<X509Certificate> authorities(X509ExtendedTrustManager manager) {
+    private static List<X509Certificate> authorities(@Nullable X509ExtendedTrustManager manager) {
         return manager instanceof Trust trust ? trust.authorities() : List.of();
     }
 }

@@ -18,6 +18,7 @@ import io.jangada.server.etcd.state.ReportedVersions;
 import io.jangada.server.metrics.DurationHistogram;
 import io.jangada.server.metrics.JvmMetrics;
 import io.jangada.server.metrics.PrometheusWriter;
+import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.follow.StandbyStatus.State;
 
@@ -53,7 +54,7 @@ public record MemberMetrics(
         writeHealth(out);
         writeHistoryAlarms(out);
         writeRepairs(replica.node().metrics(), out);
-        writeStandby(replica.standby().follower().status(), out);
+        writeStandby(replica.standby().follower(), out);
         store.write(out);
         out.gauge(
                 "jangada_corrupt_alarm",
@@ -240,7 +241,8 @@ public record MemberMetrics(
     }
 
     /** Only a cluster that is or was a standby has these. */
-    private static void writeStandby(StandbyStatus status, PrometheusWriter out) {
+    private static void writeStandby(SourceFollower follower, PrometheusWriter out) {
+        StandbyStatus status = follower.status();
         if (status.state() == State.NONE) {
             return;
         }
@@ -256,7 +258,15 @@ public record MemberMetrics(
                 .gauge(
                         "jangada_standby_lag_revisions",
                         "The source's known revisions that the standby lacks.",
-                        status.state() == State.PROMOTED ? 0 : status.lagRevisions());
+                        status.state() == State.PROMOTED ? 0 : status.lagRevisions())
+                .gauge(
+                        "jangada_standby_source_lost",
+                        "Whether this member is not ready because the standby has lost its source.",
+                        status.state() != State.FENCED && follower.hasLostSource() ? 1 : 0)
+                .gauge(
+                        "jangada_standby_problem",
+                        "Whether this member knows a problem that 'standby status' names.",
+                        status.problem().isEmpty() ? 0 : 1);
     }
 
     /** Only the leader has samples. */

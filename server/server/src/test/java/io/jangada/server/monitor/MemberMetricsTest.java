@@ -343,6 +343,11 @@ final class MemberMetricsTest {
                 .isEqualTo(metrics.value("os_fd_limit"))
                 .isGreaterThan(metrics.value("process_open_fds"));
         assertThat(metrics.value("jangada_journal_size_in_bytes")).isPositive();
+        assertThat(metrics.value("jangada_disk_total_bytes"))
+                .isEqualTo((double) directory.toFile().getTotalSpace());
+        assertThat(metrics.value("jangada_disk_free_bytes"))
+                .isPositive()
+                .isLessThan(metrics.value("jangada_disk_total_bytes"));
         assertThat(metrics.value("jangada_log_first_index")).isOne();
         assertThat(metrics.value("jangada_snapshot_index")).isZero();
         assertThat(metrics.value("jangada_memory_used_bytes{kind=\"raft\"}")).isPositive();

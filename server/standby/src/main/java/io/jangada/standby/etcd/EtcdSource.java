@@ -40,6 +40,9 @@ public final class EtcdSource implements Source {
     private final Path scratchDirectory;
     private final EndpointRotation rotation = new EndpointRotation();
 
+    private final @Nullable Identity identity;
+    private final @Nullable Trust trust;
+
     /** Created for the first endpoint with TLS. Guarded by this. */
     private @Nullable SslContext tls;
 
@@ -52,6 +55,8 @@ public final class EtcdSource implements Source {
         this.settings = settings;
         this.configured = settings.toString();
         this.scratchDirectory = scratchDirectory;
+        this.identity = loadIdentity(settings);
+        this.trust = settings.caCertificates() == null ? null : loadTrust(settings);
 
         SnapshotDownload.deleteAll(scratchDirectory);
     }
@@ -60,18 +65,28 @@ public final class EtcdSource implements Source {
      * @throws IOException if a certificate or the key cannot be used
      */
     public static void checkFiles(SourceSettings settings) throws IOException {
-        SslContext _ = newTlsContext(settings);
+        Identity _ = loadIdentity(settings);
+        Trust _ = loadTrust(settings);
     }
 
-    private static SslContext newTlsContext(SourceSettings settings) throws IOException {
-        SslContextBuilder builder = SslContextBuilder.forClient();
-        if (settings.certificate() != null && settings.key() != null) {
-            builder.keyManager(Identity.of(settings.certificate(), settings.key()));
-        }
-        return GrpcSslContexts.configure(builder, SslProvider.JDK)
-                .trustManager(Trust.of(settings.caCertificates(), null, Demands.NONE))
-                .protocols(Tls.PROTOCOLS)
-                .build();
+    private static @Nullable Identity loadIdentity(SourceSettings settings) throws IOException {
+        return settings.certificate() == null || settings.key() == null
+                ? null
+                : Identity.of(settings.certificate(), settings.key());
+    }
+
+    private static Trust loadTrust(SourceSettings settings) throws IOException {
+        return Trust.of(settings.caCertificates(), null, Demands.NONE);
+    }
+
+    /** Null without a certificate of its own. */
+    public @Nullable Identity identity() {
+        return identity;
+    }
+
+    /** Null for the JDK's trust store. */
+    public @Nullable Trust trust() {
+        return trust;
     }
 
     @Override
@@ -91,7 +106,12 @@ public final class EtcdSource implements Source {
     private synchronized SslContext tls() {
         try {
             if (tls == null) {
-                tls = newTlsContext(settings);
+                tls =
+                        GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                                .keyManager(identity)
+                                .trustManager(trust == null ? loadTrust(settings) : trust)
+                                .protocols(Tls.PROTOCOLS)
+                                .build();
             }
             return tls;
         } catch (IOException unusable) {

@@ -13,12 +13,13 @@ final class PhaseLog {
     private final boolean hasFollowFlag;
     private Phase phase = Phase.NONE;
     private Fence fence = Fence.NONE;
+    private boolean wasSourceLost;
 
     PhaseLog(boolean hasFollowFlag) {
         this.hasFollowFlag = hasFollowFlag;
     }
 
-    void log(StandbyState state) {
+    void log(StandbyState state, boolean isSourceLost) {
         if (state.phase() != phase) {
             logPhase(state);
         } else if (fence.isRaised() && !state.fence().isRaised()) {
@@ -27,9 +28,15 @@ final class PhaseLog {
         if (state.fence().isRaised() && !state.fence().equals(fence)) {
             LOG.log(
                     Level.WARNING,
-                    "this cluster is fenced, and sends its clients away, because %s takes over"
+                    "this cluster is fenced, and refuses its clients, because %s takes over"
                             .formatted(state.fence().successor()));
         }
+        if (isSourceLost != wasSourceLost && state.phase() == Phase.FOLLOWING) {
+            LOG.log(
+                    isSourceLost ? Level.WARNING : Level.INFO,
+                    isSourceLost ? SourceFollower.SOURCE_LOST : "this standby is current again");
+        }
+        wasSourceLost = isSourceLost;
         phase = state.phase();
         fence = state.fence();
     }

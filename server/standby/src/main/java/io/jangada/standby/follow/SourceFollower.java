@@ -23,6 +23,9 @@ import java.util.function.Function;
  * turns may wait for the disk. Any thread may call the public methods that are not the agent's.
  */
 public final class SourceFollower implements Agent, AutoCloseable {
+    public static final String SOURCE_LOST =
+            "this standby has lost its source, or is far behind it";
+
     private static final System.Logger LOG = System.getLogger(SourceFollower.class.getName());
     private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
 
@@ -42,6 +45,7 @@ public final class SourceFollower implements Agent, AutoCloseable {
     private final Demotion demotion;
     private final OldSourceMonitor oldSource;
     private final PhaseLog phases;
+    private final SourceLossDetector loss = new SourceLossDetector();
     private final long startMillis;
     private volatile Progress progress = Progress.NONE;
     private volatile String fenceProblem = "";
@@ -92,7 +96,12 @@ public final class SourceFollower implements Agent, AutoCloseable {
     public boolean doWork() {
         boolean more = loop.runSome();
         StandbyState state = machine.state();
-        phases.log(state);
+        loss.update(
+                state.fence().isRaised() || (state.isStandby() && state.hasCopy()),
+                state.mark(),
+                machine.store().revision(),
+                context.clock().now());
+        phases.log(state, loss.isLost());
 
         long leaderTerm = isWanted() ? context.host().leaderTerm() : 0;
         if (leaderTerm != term
@@ -363,6 +372,11 @@ public final class SourceFollower implements Agent, AutoCloseable {
         return isNewer && state.isStandby() ? own : state.mark();
     }
 
+    /** Whether the cluster is read-only, and its store has not been current for some time. */
+    public boolean hasLostSource() {
+        return machine.isStandby() && (loss.isLost() || machine.state().phase() == Phase.STOPPED);
+    }
+
     public StandbyStatus status() {
         StandbyState state = machine.state();
         if (state.fence().isRaised()) {
@@ -397,14 +411,21 @@ public final class SourceFollower implements Agent, AutoCloseable {
                 switch (state.phase()) {
                     case STOPPED -> state.stopReason();
                     case PROMOTED -> context.endpoints().isEmpty() ? "" : oldSource.problem(state);
-                    case NONE, FOLLOWING ->
-                            !fenceProblem.isEmpty()
-                                    ? fenceProblem
-                                    : now.problem == null ? now.lackOfRoom : now.problem.reason();
+                    case NONE, FOLLOWING -> describeProblem(now);
                 },
                 Math.max(0, now.copiedBytes),
                 state.promotion().firstRevision(),
                 state.promotion().isForced());
+    }
+
+    private String describeProblem(Progress now) {
+        if (!fenceProblem.isEmpty()) {
+            return fenceProblem;
+        }
+        if (now.problem != null) {
+            return now.problem.reason();
+        }
+        return hasLostSource() ? SOURCE_LOST : now.lackOfRoom;
     }
 
     private State summarize(StandbyState state, Progress now) {
@@ -425,9 +446,10 @@ public final class SourceFollower implements Agent, AutoCloseable {
                             ? State.STOPPED
                             : State.INTERRUPTED;
                 }
-                yield state.hasCopy() && now.copiedBytes < 0 && !state.transfer().isCopy()
-                        ? State.FOLLOWING
-                        : State.COPYING;
+                if (!state.hasCopy() || now.copiedBytes >= 0 || state.transfer().isCopy()) {
+                    yield State.COPYING;
+                }
+                yield loss.isLost() ? State.INTERRUPTED : State.FOLLOWING;
             }
         };
     }

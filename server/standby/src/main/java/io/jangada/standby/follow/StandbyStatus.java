@@ -5,7 +5,8 @@ import io.jangada.standby.state.SourceMark;
 import java.util.Locale;
 
 /**
- * What a member knows of its standby. Only the leader knows a problem, and its figures are fresher.
+ * What a member knows of its standby. Only the leader knows most problems, and its figures are
+ * fresher.
  *
  * @param revision the last revision that has come from the source
  * @param sourceRevision the highest revision that the source is known to have had

@@ -158,11 +158,16 @@ public final class CallChecks {
         if (rules.isMonitored()) {
             openCalls.watch(call, rules, state);
         }
-        if (!state.hasLeader() && requiresLeader(call, rules)) {
-            throw EtcdError.NO_LEADER.exception();
-        }
-        if (rules.is(Trait.WAITS_FOR_EVENTS) && requiresLeader(call, rules)) {
-            openCalls.abortWithoutLeader(call, state.electionTimeoutNanos());
+        if (requiresLeader(call, rules)) {
+            if (!state.hasLeader() || lacksSource(call, rules)) {
+                throw EtcdError.NO_LEADER.exception();
+            }
+            if (rules.is(Trait.WAITS_FOR_EVENTS)) {
+                openCalls.abortWithoutLeader(
+                        call,
+                        () -> replica.leader() != null && !lacksSource(call, rules),
+                        state.electionTimeoutNanos());
+            }
         }
         if (!rules.isServedByLearner() && state.isLearner()) {
             throw EtcdError.NOT_FOR_LEARNERS.exception();
@@ -175,6 +180,17 @@ public final class CallChecks {
         } else {
             authenticate(call, rules);
         }
+    }
+
+    /**
+     * A standby's events come from its source, so that counts as its leader. A renewal needs no
+     * events, and a rejoin reads the past changes of a cluster that has no source.
+     */
+    private boolean lacksSource(ServiceCall call, MethodRules rules) {
+        return rules.is(Trait.WAITS_FOR_EVENTS)
+                && !rules.is(Trait.KEEP_ALIVE)
+                && call.clientKind() != ClientKind.STANDBY
+                && replica.standby().follower().hasLostSource();
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * Ends the long-lived calls that a member can no longer serve, so that none stays silently stale.
@@ -59,11 +60,12 @@ final class OpenCallMonitor {
     }
 
     /** A partitioned member would never see the event that the call waits for. */
-    void abortWithoutLeader(ServiceCall call, long electionTimeoutNanos) {
+    void abortWithoutLeader(
+            ServiceCall call, BooleanSupplier hasLeader, long electionTimeoutNanos) {
         AtomicInteger leaderless = new AtomicInteger();
         Runnable check =
                 () -> {
-                    if (replica.leader() != null) {
+                    if (hasLeader.getAsBoolean()) {
                         leaderless.set(0);
                     } else if (leaderless.incrementAndGet() > LEADERLESS_CHECKS_MAX) {
                         call.abort(EtcdError.NO_LEADER.status());

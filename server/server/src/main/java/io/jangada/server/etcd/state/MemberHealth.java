@@ -1,6 +1,7 @@
 package io.jangada.server.etcd.state;
 
 import io.jangada.node.Readiness;
+import io.jangada.standby.follow.SourceFollower;
 
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +14,7 @@ import java.util.List;
  * has no alarm.
  *
  * @param readiness that of the {@link ServingState}, and in a standby also whether it has its copy
+ *     and its source
  * @param electing whether the member is unready only for an election that will probably end soon
  * @param readable whether the member serves serializable reads
  * @param alarms the most serious first
@@ -27,13 +29,16 @@ public record MemberHealth(
         ServingState member = replica.serving();
         Readiness state = member.readiness();
         String missingCopy = replica.standby().missingCopy();
-        boolean hasCopy = missingCopy == null;
+        boolean isLost = replica.standby().follower().hasLostSource();
+        if (state.isReady() && missingCopy != null) {
+            state = Readiness.notReady(Readiness.Cause.CATCHING_UP, missingCopy);
+        } else if (state.isReady() && isLost) {
+            state = Readiness.notReady(Readiness.Cause.BEHIND, SourceFollower.SOURCE_LOST);
+        }
         return new MemberHealth(
-                state.isReady() && missingCopy != null
-                        ? Readiness.notReady(Readiness.Cause.CATCHING_UP, missingCopy)
-                        : state,
-                hasCopy && member.isElecting(),
-                hasCopy && member.isReadable(),
+                state,
+                missingCopy == null && !isLost && member.isElecting(),
+                missingCopy == null && member.isReadable(),
                 alarmsOf(replica));
     }
 

@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.MetadataUtils;
 import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
@@ -41,6 +44,7 @@ import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.testing.Await;
 import io.jangada.testing.EtcdProcess;
 import io.jangada.testing.FreePorts;
+import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -215,6 +219,8 @@ final class StandbyTest {
                         .contains(
                                 "jangada_standby_state{state=\"following\"} 1",
                                 "jangada_standby_lag_revisions 0",
+                                "jangada_standby_source_lost 0",
+                                "jangada_standby_problem 0",
                                 "jangada_standby_lag_seconds ");
 
                 grant(source, 9, 800);
@@ -230,6 +236,9 @@ final class StandbyTest {
                         .isEqualTo(status(standby).firstRevision() + 1)
                         .isEqualTo(last + 1_000_001);
                 assertThat(watch.read().getEventsCount()).isOne();
+                // Two since the compaction, and one after the jump.
+                assertThat(standby.body("/metrics").lines())
+                        .contains("jangada_store_retained_revisions 3");
             }
         }
     }
@@ -338,6 +347,68 @@ final class StandbyTest {
         TestMember member = TestMember.launch(folder, List.of(peerPort), 0, "--follow=" + source);
         member.awaitReady();
         return member;
+    }
+
+    @Test
+    void standbyWithoutItsSourceActsAsWithoutALeader() throws Exception {
+        int port = FreePorts.free();
+        int peerPort = FreePorts.free();
+        try (TestMember standby = follow("127.0.0.1:" + port)) {
+            try (EtcdProcess _ = EtcdProcess.start(directory("one"), port, peerPort);
+                    Client source = Client.connect("127.0.0.1:" + port)) {
+                awaitRevision(standby, source.put("k", "v").header().revision());
+            }
+            Metadata headers = new Metadata();
+            headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+            Channel strict =
+                    ClientInterceptors.intercept(
+                            standby.channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
+            var open = watch(strict, 0);
+            var patient = watch(standby.channel(), 0);
+            assertThat(standby.http("GET", "/readyz").statusCode())
+                    .as("a short outage")
+                    .isEqualTo(200);
+
+            // A wiped source is lost at once, and a silent one as SourceLossDetectorTest shows.
+            try (EtcdProcess _ = EtcdProcess.start(directory("two"), port, peerPort)) {
+                assertThatThrownBy(open::read).hasMessageEndingWith("etcdserver: no leader");
+            }
+
+            assertThatThrownBy(() -> watch(strict, 0))
+                    .hasMessageEndingWith("etcdserver: no leader");
+            assertThat(List.of(standby.body("/readyz"), standby.body("/health")))
+                    .allMatch(body -> body.contains("has lost its source"));
+            assertThat(standby.http("GET", "/readyz?exclude=linearizable_read").statusCode())
+                    .isEqualTo(200);
+            assertThat(standby.body("/metrics").lines())
+                    .contains("jangada_standby_source_lost 1", "jangada_standby_problem 1");
+            assertThat(all(strict, true).getCount()).isOne();
+
+            var _ = promote(standby, true);
+
+            assertThat(standby.http("GET", "/readyz").statusCode()).isEqualTo(200);
+            var reopened = watch(strict, 0);
+            put(standby.channel(), "next", 0);
+            assertThat(reopened.read().getEventsCount()).isOne();
+            assertThat(patient.read().getEventsCount()).isOne();
+        }
+    }
+
+    @Test
+    void exportsTheExpiryOfTheCertificatesForItsSource() throws Exception {
+        TestCertificates files = new TestCertificates(folder).client("follower");
+        files.trust("ca.crt");
+        try (TestMember standby =
+                follow(
+                        "127.0.0.1:" + FreePorts.free(),
+                        "--follow-cacert=" + files.file("ca.crt"),
+                        "--follow-cert=" + files.file("follower.crt"),
+                        "--follow-key=" + files.file("follower.key"))) {
+            assertThat(standby.body("/metrics"))
+                    .contains(
+                            "expiry_timestamp_seconds{use=\"follow\",subject=\"CN=follower",
+                            "expiry_timestamp_seconds{use=\"follow-ca\",");
+        }
     }
 
     @Test
