@@ -61,12 +61,29 @@ public record StandbyCommands(
         }
         try (Client client = clients.apply(settings.endpoints()).build()) {
             UnaryCaller patient = longRunningCaller(client);
+            if (!command.equals("status")
+                    && !cancels
+                    && !(command.equals("promote") && flags.isEnabled("--force"))) {
+                warnOfDirectCalls(patient);
+            }
             return switch (command) {
                 case "status" -> status(new UnaryCaller(client));
                 case "verify" -> verify(patient);
                 case "switchover" -> switchOver(patient);
                 default -> cancels ? cancel(patient) : promote(patient);
             };
+        }
+    }
+
+    private void warnOfDirectCalls(UnaryCaller caller) {
+        var request = StandbyStatusRequest.newBuilder().setMeasureDirectCalls(true).build();
+        String calls =
+                caller.callLongRunning(StandbyGrpc.getStatusMethod(), request).getDirectCalls();
+        if (!calls.isEmpty()) {
+            console.err(
+                    "warning: clients still use the source directly; their calls in one second: "
+                            + StandbyFormatter.printable(calls)
+                            + "\n");
         }
     }
 

@@ -55,6 +55,7 @@ final class StandbyCommandsTest {
     private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
     private final List<Boolean> forceFlags = new CopyOnWriteArrayList<>();
     private final List<Long> timeoutsSeconds = new CopyOnWriteArrayList<>();
+    private volatile String directCalls = "";
     private Server server;
 
     @BeforeEach
@@ -76,7 +77,8 @@ final class StandbyCommandsTest {
         @Override
         public void status(
                 StandbyStatusRequest request, StreamObserver<StandbyStatusResponse> out) {
-            out.onNext(status.build());
+            String calls = request.getMeasureDirectCalls() ? directCalls : "";
+            out.onNext(status.clone().setDirectCalls(calls).build());
             out.onCompleted();
         }
 
@@ -209,6 +211,20 @@ final class StandbyCommandsTest {
                 """;
         assertThat(standby("promote")).isEqualTo(new Output(expected, "", 0));
         assertThat(forceFlags).containsExactly(false, false);
+    }
+
+    @Test
+    void namesTheCallsThatGoToTheSourceDirectlyUnlessForced() {
+        directCalls = "2 Watch, 40 Put";
+        for (String command : List.of("verify", "promote", "switchover")) {
+            Output run = standby(command);
+            assertThat(run.err())
+                    .startsWith("warning: clients still")
+                    .endsWith(": 2 Watch, 40 Put\n");
+            assertThat(run.status()).isZero();
+        }
+        assertThat(standby("promote", "--force").err()).isEmpty();
+        assertThat(standby("promote", "--cancel").err()).isEmpty();
     }
 
     @Test

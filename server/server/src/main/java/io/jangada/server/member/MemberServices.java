@@ -49,6 +49,7 @@ import io.jangada.server.etcd.maintenance.StopAdvisor;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.session.SessionService;
+import io.jangada.server.etcd.standby.DirectTraffic;
 import io.jangada.server.etcd.standby.StandbyLeaderCalls;
 import io.jangada.server.etcd.standby.StandbyService;
 import io.jangada.server.etcd.state.Replica;
@@ -141,13 +142,14 @@ final class MemberServices implements AutoCloseable {
         StopCheck stopCheck =
                 new StopCheck(replica.node(), lifecycle, () -> replica.serving().readiness());
         StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
-        PeerRpcHandler calls = leaseRenewals::handlePeerRequest;
+        DirectTraffic traffic = new DirectTraffic(replica, transport::ask, source);
+        PeerRpcHandler calls = traffic.answerBefore(leaseRenewals::handlePeerRequest);
         calls = LostEntriesRpc.answerBefore(replica.historyAlarms(), calls);
         calls = standbyLeader.answerBefore(standbyLeader.probes().answerBefore(calls));
         calls = peerReports.answerBefore(LineageRpc.answerBefore(state.spool, calls));
         transport.setRequestHandler(stopCheck.answerBefore(calls));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
-        services = services(config, lifecycle, timeout, stopCheck, standbyLeader);
+        services = services(config, lifecycle, timeout, stopCheck, standbyLeader, traffic);
         ContinuousBackupConfig target = config.continuousBackup();
         backup =
                 target == null
@@ -197,7 +199,8 @@ final class MemberServices implements AutoCloseable {
             MemberLifecycle<?> lifecycle,
             Duration timeout,
             StopCheck stopCheck,
-            StandbyLeaderCalls standbyLeader) {
+            StandbyLeaderCalls standbyLeader,
+            DirectTraffic traffic) {
         MemoryAccount memory = state.memory;
         ServerStateMachine machine = state.machine;
         Supplier<AuthStore> auth = state.store.database()::auth;
@@ -243,7 +246,7 @@ final class MemberServices implements AutoCloseable {
                         new SessionService(executor),
                         new KeysService(executor),
                         new ActivityService(activity, executor::header, memory.advice()),
-                        new StandbyService(executor, standbyLeader),
+                        new StandbyService(executor, standbyLeader, traffic),
                         health)
                 .forEach(service -> all.addAll(ServiceMethods.of(service)));
         return new Services(

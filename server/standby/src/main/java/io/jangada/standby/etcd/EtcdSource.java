@@ -12,6 +12,7 @@ import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
 import io.jangada.transport.internal.text.ExceptionMessages;
 import io.netty.channel.ChannelOption;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -19,9 +20,21 @@ import io.netty.handler.ssl.SslProvider;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import javax.net.ssl.HttpsURLConnection;
 
 /** A source that speaks etcd's gRPC API. Each connection goes to the next of its endpoints. */
 public final class EtcdSource implements Source {
@@ -35,9 +48,13 @@ public final class EtcdSource implements Source {
     private static final int CONNECT_TIMEOUT_MILLIS = 2000;
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
+    private static final int METRICS_BYTES_MAX = 2 << 20;
+    private static final Pattern MEMBER_METRIC = Pattern.compile("\netcd_server_id\\{\\S+ 1");
+
     private final SourceSettings settings;
     private final String configured;
     private final Path scratchDirectory;
+    private final CallCounts counts = new CallCounts();
     private final EndpointRotation rotation = new EndpointRotation();
 
     private final @Nullable Identity identity;
@@ -130,6 +147,61 @@ public final class EtcdSource implements Source {
                 new Members(this, given));
     }
 
+    /** This member's own calls. */
+    public CallCounts counts() {
+        return counts;
+    }
+
+    /**
+     * Returns the {@link CallCounts} of each of the source's members that shows its metrics within
+     * two seconds. It blocks.
+     */
+    public Map<String, long[]> readCounts(String endpoints, List<String> members) {
+        List<CompletableFuture<String>> pages =
+                EndpointRotation.withMembers(settings.parse(endpoints), members).stream()
+                        .map(endpoint ->
+                                CompletableFuture.supplyAsync(
+                                                () -> readMetrics(endpoint),
+                                                Thread::startVirtualThread)
+                                        .completeOnTimeout(
+                                                "", CONNECT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                        .toList();
+        Map<String, long[]> found = new HashMap<>();
+        for (CompletableFuture<String> page : pages) {
+            Matcher member = MEMBER_METRIC.matcher(page.join());
+            if (member.find()) {
+                found.put(member.group(), CallCounts.parse(page.join()));
+            }
+        }
+        return found;
+    }
+
+    /** A page that is cut off could lack the calls that have ended, so it counts as none. */
+    private String readMetrics(Endpoint endpoint) {
+        try {
+            var http =
+                    (HttpURLConnection)
+                            URI.create(endpoint + "/metrics")
+                                    .toURL()
+                                    .openConnection(Proxy.NO_PROXY);
+            http.setInstanceFollowRedirects(false);
+            http.setConnectTimeout(CONNECT_TIMEOUT_MILLIS);
+            http.setReadTimeout(CONNECT_TIMEOUT_MILLIS);
+            http.setRequestProperty("Connection", "close");
+            if (http instanceof HttpsURLConnection https) {
+                https.setSSLSocketFactory(((JdkSslContext) tls()).context().getSocketFactory());
+            }
+            try (InputStream body = http.getInputStream()) {
+                byte[] page = body.readNBytes(METRICS_BYTES_MAX);
+                return page.length < METRICS_BYTES_MAX
+                        ? new String(page, StandardCharsets.UTF_8)
+                        : "";
+            }
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
     /** Reaches all members of the source that has the {@code given} endpoints. */
     record Members(EtcdSource source, List<Endpoint> given) {
         List<Endpoint> endpoints(List<String> advertised) {
@@ -147,6 +219,7 @@ public final class EtcdSource implements Source {
                         .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .disableServiceConfigLookUp()
                         .disableRetry()
+                        .intercept(counts)
                         .directExecutor()
                         .proxyDetector(_ -> null);
         if (endpoint.isTls()) {

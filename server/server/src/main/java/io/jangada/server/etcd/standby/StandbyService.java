@@ -33,7 +33,8 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Serves the {@code standby} commands, and the calls of a standby to its source. */
-public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader)
+public record StandbyService(
+        RequestExecutor executor, StandbyLeaderCalls leader, DirectTraffic traffic)
         implements StandbyGrpc.AsyncService {
     /** Each attempt goes to the other cluster's next endpoint. */
     private static final int SOURCE_ATTEMPTS = 3;
@@ -43,7 +44,16 @@ public record StandbyService(RequestExecutor executor, StandbyLeaderCalls leader
 
     @Override
     public void status(StandbyStatusRequest request, StreamObserver<StandbyStatusResponse> out) {
-        respond(leader.status(), out, "cannot read the status", "");
+        CompletableFuture<String> direct =
+                request.getMeasureDirectCalls() && executor.replica().standby().hasSource()
+                        ? traffic.describe()
+                        : CompletableFuture.completedFuture("");
+        CompletableFuture<StandbyStatusResponse> status =
+                leader.status()
+                        .thenCombine(
+                                direct,
+                                (found, calls) -> found.toBuilder().setDirectCalls(calls).build());
+        respond(status, out, "cannot read the status", "");
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.jangada.standby.state.StandbyState;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.List;
 import java.util.Objects;
 
 /** Tells whether a member belongs to a standby or to a fenced cluster. Thread-safe. */
@@ -107,6 +108,11 @@ public final class StandbyGate {
                                 + reason
                                 + "; a serializable read needs no source")
                 .asRuntimeException();
+    }
+
+    /** The client URLs that the source's members advertise. */
+    public List<String> sourceMembers() {
+        return machine.state().route().members();
     }
 
     public String source() {

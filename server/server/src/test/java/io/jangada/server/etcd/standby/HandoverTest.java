@@ -31,6 +31,7 @@ import io.jangada.api.jangadapb.StandbyProbeRequest;
 import io.jangada.api.jangadapb.StandbyPromoteRequest;
 import io.jangada.api.jangadapb.StandbyRejoinRequest;
 import io.jangada.api.jangadapb.StandbyRejoinResponse;
+import io.jangada.api.jangadapb.StandbyStatusRequest;
 import io.jangada.api.jangadapb.StandbyStatusResponse;
 import io.jangada.api.jangadapb.StandbySwitchoverRequest;
 import io.jangada.client.Client;
@@ -334,6 +335,46 @@ final class HandoverTest {
             assertThat(client.put("key", "v").header().revision()).isEqualTo(2);
         } finally {
             log.detachAppender(logged);
+        }
+    }
+
+    @Test
+    void namesOnlyTheCallsThatNoMemberOfTheStandbyMakes() throws Exception {
+        List<Integer> ports = List.of(FreePorts.free(), FreePorts.free());
+        var measure = StandbyStatusRequest.newBuilder().setMeasureDirectCalls(true).build();
+        try (RealEtcd etcd = startEtcd();
+                TestMember one =
+                        TestMember.launch(
+                                folder,
+                                ports,
+                                0,
+                                "--follow=" + etcd.endpoint(),
+                                "--heartbeat-interval=100",
+                                "--election-timeout=1000");
+                TestMember two =
+                        TestMember.launch(
+                                folder,
+                                ports,
+                                1,
+                                "--follow=" + etcd.endpoint(),
+                                "--heartbeat-interval=100",
+                                "--election-timeout=1000")) {
+            long revision = put(etcd.channel(), "key");
+            Await.until(() ->
+                    one.replica().store().revision() == revision
+                            && two.replica().store().revision() == revision);
+            // The leader's own watch is known to a follower only by asking.
+            var standby =
+                    StandbyGrpc.newBlockingStub((one.replica().isLeader() ? two : one).channel());
+            assertThat(standby.status(measure).getDirectCalls()).isEmpty();
+
+            var renewals = LeaseGrpc.newBlockingV2Stub(etcd.channel()).leaseKeepAlive();
+            renewals.write(LeaseKeepAliveRequest.newBuilder().setID(1).build());
+            renewals.read();
+            var _ = writeUntilRefused(etcd.channel());
+
+            assertThat(standby.status(measure).getDirectCalls())
+                    .matches("1 LeaseKeepAlive, \\d+ Put");
         }
     }
 
