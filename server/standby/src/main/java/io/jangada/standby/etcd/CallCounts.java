@@ -24,9 +24,8 @@ public final class CallCounts implements ClientInterceptor {
 
     private static final Pattern METRIC =
             Pattern.compile(
-                    "^grpc_server_(started|handled)_total\\{[^}\n"
-                        + "]{0,200}grpc_method=\"(\\w+)\"[^}\n"
-                        + "]{0,200}} (\\d[\\d.e+]*)$",
+                    "^grpc_server_(started|handled)_total\\{.{0,200}grpc_method=\"(\\w+)\".{0,200}}"
+                            + " (\\d[\\d.e+]*)$",
                     Pattern.MULTILINE);
 
     private final AtomicLongArray counts = new AtomicLongArray(2 * METHODS.size());

@@ -178,6 +178,9 @@ final class OldSourceMonitor {
 
     private void onFailure(StandbyException failure) {
         renewing = null;
+        if (context.clock().now() - silentAtNanos >= 0) {
+            fenceProblem = "";
+        }
         if (++failures >= HAND_OVER_TRIES) {
             endHandOver(cannotHandOver(failure.reason()));
         }

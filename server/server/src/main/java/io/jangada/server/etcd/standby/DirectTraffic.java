@@ -6,6 +6,7 @@ import com.google.common.collect.Sets;
 import com.google.common.util.concurrent.Uninterruptibles;
 
 import io.jangada.raft.Bytes;
+import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.standby.etcd.CallCounts;
@@ -21,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Finds the calls that clients make to the source directly: those that were open there at any time
@@ -82,7 +84,7 @@ public record DirectTraffic(Replica replica, PeerRpc peers, EtcdSource source) {
 
     /** Returns a handler that responds to the other members, and passes on all other requests. */
     public PeerRpcHandler answerBefore(PeerRpcHandler others) {
-        return (from, request, callback) -> {
+        return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.equals(REQUEST)) {
                 ByteBuffer response = ByteBuffer.allocate(2 * KINDS * Long.BYTES);
                 response.asLongBuffer().put(source.counts().toArray());
