@@ -318,6 +318,12 @@ public final class ServerFlags {
                             "Start a new cluster as a read-only standby of the etcd or Jangada at"
                                     + " these client URLs. Give every member the same ones. Not in"
                                     + " etcd.");
+    public static final Flag<Boolean> FOLLOW_FORWARD =
+            STANDBY.flag("follow-forward", SWITCH, false)
+                    .help(
+                            "While the cluster is a standby, forward writes and lease renewals to"
+                                + " its source instead of refusing them. Give it to every member."
+                                + " Not in etcd.");
     public static final Flag<String> FOLLOW_CACERT =
             STANDBY.flag("follow-cacert", FILE)
                     .help(

@@ -126,9 +126,16 @@ final class MemberServices implements AutoCloseable {
             state.removed.connect(audit::abort);
         }
         PeerTransport transport = lifecycle.transport();
+        StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
         housekeeping =
                 new Housekeeping(
-                        config, state, replica, source, forkGate, stop, this::followReadiness);
+                        config,
+                        state,
+                        standbyLeader,
+                        source,
+                        forkGate,
+                        stop,
+                        this::followReadiness);
         leaseRenewals =
                 new LeaseRenewalBatcher(
                         replica,
@@ -141,7 +148,6 @@ final class MemberServices implements AutoCloseable {
                 new PeerReports(replica, transport::ask, state.clock::now, this::backupStatus);
         StopCheck stopCheck =
                 new StopCheck(replica.node(), lifecycle, () -> replica.serving().readiness());
-        StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
         DirectTraffic traffic = new DirectTraffic(replica, transport::ask, source);
         PeerRpcHandler calls = traffic.answerBefore(leaseRenewals::handlePeerRequest);
         calls = LostEntriesRpc.answerBefore(replica.historyAlarms(), calls);

@@ -11,6 +11,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StandbyMarker;
+import io.jangada.server.etcd.standby.StandbyLeaderCalls;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.schedule.BackgroundJobs;
@@ -18,6 +19,7 @@ import io.jangada.standby.etcd.EtcdSource;
 import io.jangada.standby.etcd.SourceSettings;
 import io.jangada.standby.follow.FollowContext;
 import io.jangada.standby.follow.SourceFollower;
+import io.jangada.standby.follow.SourceForwarder;
 import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.follow.StandbyHost;
 import io.jangada.standby.source.Source;
@@ -80,6 +82,7 @@ final class StandbyParts {
     private final long startMillis = System.currentTimeMillis();
     private final StandbyMachine machine;
     private final SourceReadBarrier barrier;
+    private final SourceForwarder forwarder;
     private final BackgroundJobs.Slot followerSlot;
 
     /** The state after the previous batch. Owned by the apply thread. */
@@ -89,9 +92,10 @@ final class StandbyParts {
             ServerConfig config,
             Source source,
             MemberState state,
-            Replica replica,
+            StandbyLeaderCalls leader,
             BackgroundJobs background,
             Stop stop) {
+        Replica replica = leader.replica();
         this.config = config;
         this.stop = stop;
         machine = state.machine.standby();
@@ -111,6 +115,12 @@ final class StandbyParts {
         replica.standby().connect(follower, barrier);
         followerSlot.start(follower);
         barrierSlot.start(barrier);
+        BackgroundJobs.Slot forwarderSlot = background.newSlot("forwarding to the source");
+        forwarder = new SourceForwarder(context, leader, forwarderSlot::wake);
+        if (config.followForward()) {
+            replica.standby().forwardThrough(forwarder);
+            forwarderSlot.start(forwarder);
+        }
     }
 
     static EtcdSource openSource(ServerConfig config, MemberState state) throws StartupException {
@@ -130,6 +140,7 @@ final class StandbyParts {
     /** Called on the apply thread after each batch. */
     void onApplied() {
         barrier.onApplied();
+        forwarder.onApplied();
         StandbyState now = machine.state();
         if (now.phase() != before.phase()) {
             onNewPhase(now);

@@ -21,8 +21,10 @@ import io.jangada.kv.KeyValue;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Snapshot;
+import io.jangada.standby.source.Forwarded;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.SourceRequest;
 import io.jangada.standby.source.Spool;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
@@ -54,6 +56,7 @@ final class EtcdConnection implements SourceConnection {
     private final AuthVersions authVersions;
     private final Runnable onServed;
     private final EtcdControl control;
+    private final EtcdForwarding forwarding;
     private final ExecutorService threads =
             Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("jangada-source").factory());
     private final Set<SnapshotDownload> downloads = ConcurrentHashMap.newKeySet();
@@ -71,6 +74,7 @@ final class EtcdConnection implements SourceConnection {
         this.channel = channel;
         this.scratchDirectory = scratchDirectory;
         this.authVersions = new AuthVersions(channel);
+        this.forwarding = new EtcdForwarding(channel);
         this.control = new EtcdControl(this, channel, members);
     }
 
@@ -246,6 +250,11 @@ final class EtcdConnection implements SourceConnection {
         if (downloads.remove(download)) {
             Thread.ofVirtual().name("jangada-source").start(download::close);
         }
+    }
+
+    @Override
+    public CompletableFuture<Forwarded> forward(SourceRequest request) {
+        return CompletableFuture.supplyAsync(() -> forwarding.send(request), threads);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.jangada.standby.etcd;
 import com.google.protobuf.ByteString;
 
 import io.grpc.Attributes;
+import io.grpc.CallCredentials;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -18,11 +19,13 @@ import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.jangada.api.etcdserverpb.AuthGrpc;
+import io.jangada.api.etcdserverpb.AuthUserAddRequest;
 import io.jangada.api.etcdserverpb.AuthenticateRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.internal.BackupMetadata;
+import io.jangada.standby.source.Forwarded;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
 import io.jangada.transport.internal.text.ExceptionMessages;
@@ -32,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** Makes blocking calls over one TCP connection, as the configured user. Thread-safe. */
 final class SourceChannel implements AutoCloseable {
@@ -56,6 +62,15 @@ final class SourceChannel implements AutoCloseable {
     private static final String AUTH_NOT_ENABLED = "etcdserver: authentication is not enabled";
     private static final String USER_EMPTY = "etcdserver: user name is empty";
     private static final String PERMISSION_DENIED = "etcdserver: permission denied";
+    private static final String NO_LEADER = "etcdserver: no leader";
+    private static final String BEHIND = "etcdserver: this member is behind, nothing was done";
+    private static final String RESPONSE_TOO_LARGE = "gRPC message exceeds maximum size";
+    private static final Pattern SERVER_ERROR =
+            Pattern.compile("(etcdserver|jangada|auth|mvcc|grpc|bcrypt): ");
+    private static final Pattern FENCE =
+            Pattern.compile(
+                    "etcdserver: corrupt cluster"
+                            + "|jangada: this cluster is (fenced|a read-only standby)");
     private static final List<String> STALE_TOKEN =
             List.of(
                     "etcdserver: invalid auth token",
@@ -112,6 +127,64 @@ final class SourceChannel implements AutoCloseable {
             throws StatusException {
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT);
         return ClientCalls.blockingV2UnaryCall(withHeaders(used), method, options, request);
+    }
+
+    /**
+     * Sends a request of a client, and never to another process than the earlier calls.
+     *
+     * @throws StandbyException if the outcome is unknown
+     */
+    <Q, R> Forwarded callOnce(
+            MethodDescriptor<Q, R> method, Q request, Function<R, Forwarded> convert) {
+        FirstTransportOnly guard = new FirstTransportOnly();
+        CallOptions options =
+                CallOptions.DEFAULT.withDeadlineAfter(CALL_TIMEOUT).withCallCredentials(guard);
+        String used = "";
+        try {
+            used = token();
+            return convert.apply(
+                    ClientCalls.blockingV2UnaryCall(withHeaders(used), method, options, request));
+        } catch (StatusException failure) {
+            String text = textOf(failure);
+            boolean addsNamelessUser =
+                    request instanceof AuthUserAddRequest add && add.getName().isEmpty();
+            if (STALE_TOKEN.contains(text) && !addsNamelessUser) {
+                discard(used); // The users have changed, so the caller is judged again.
+            } else if (guard.hasPassed && !text.equals(NO_LEADER) && !text.startsWith(BEHIND)) {
+                return rejection(failure.getStatus().getCode(), text, failure);
+            }
+            return new Forwarded.NotSent(explain(failure).reason());
+        }
+    }
+
+    /** gRPC asks for a call's credentials when it has a connection, and before it sends. */
+    private final class FirstTransportOnly extends CallCredentials {
+        volatile boolean hasPassed;
+
+        @Override
+        public void applyRequestMetadata(
+                RequestInfo call, Executor threads, MetadataApplier applier) {
+            hasPassed = transports.get() == 1;
+            if (hasPassed) {
+                applier.apply(new Metadata());
+            } else {
+                applier.fail(Status.UNAVAILABLE.withDescription("it has closed the connection"));
+            }
+        }
+    }
+
+    private Forwarded rejection(Status.Code code, String text, StatusException failure) {
+        if (text.startsWith(RESPONSE_TOO_LARGE)) {
+            return new Forwarded.Rejected(
+                    code.value(),
+                    "the source has applied the write, but its response is too large for a standby"
+                            + " to pass on; do not retry it",
+                    false);
+        }
+        if (!SERVER_ERROR.matcher(text).lookingAt()) {
+            throw explain(failure);
+        }
+        return new Forwarded.Rejected(code.value(), text, FENCE.matcher(text).lookingAt());
     }
 
     /** Starts a call with one request. If the method takes more, its stream stays open. */

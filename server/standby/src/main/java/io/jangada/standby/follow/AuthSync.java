@@ -77,6 +77,19 @@ final class AuthSync {
         return rounds.run(() -> check(exactly).thenCompose(_ -> adoptIfReached()));
     }
 
+    /** Like {@link #sync}, but also waits for wider access. */
+    CompletableFuture<Void> syncAll(boolean exactly) {
+        return sync(exactly).thenCompose(_ -> Scope.repeat(this::awaitDeferred));
+    }
+
+    private CompletableFuture<Boolean> awaitDeferred() {
+        return rounds.run(() -> adoptIfReached().thenApply(_ -> deferred != null))
+                .thenCompose(waits ->
+                        link.scope
+                                .sleep(waits ? CATCH_UP_POLL : Duration.ZERO)
+                                .thenApply(_ -> waits));
+    }
+
     private CompletableFuture<AuthVersion> version() {
         return link.ask(source -> source.authVersion(latest().state().enabled()));
     }

@@ -125,6 +125,11 @@ final class FollowSession {
     }
 
     /** Call it while the session streams. */
+    CompletableFuture<Void> syncUsers(boolean exactly) {
+        return Objects.requireNonNull(metadata).syncUsers(exactly);
+    }
+
+    /** Call it while the session streams. */
     PlannedPromotion promotion() {
         return new PlannedPromotion(
                 link, Objects.requireNonNull(monitor), Objects.requireNonNull(metadata));

@@ -61,6 +61,11 @@ final class MetadataSync {
                 .thenCompose(_ -> syncCompaction());
     }
 
+    /** Replicates the users that the source has now, or fails when the session ends. */
+    CompletableFuture<Void> syncUsers(boolean exactly) {
+        return auth.syncAll(exactly).acceptEither(link.closed, _ -> {});
+    }
+
     private CompletableFuture<Void> syncCompaction() {
         return CompactionProbe.compactRevision(link, link.store().compactRevision())
                 .thenCompose(compacted -> {

@@ -28,6 +28,9 @@ final class SessionLink {
     final FollowContext context;
     final Scope scope;
 
+    /** Fails when the link is closed. */
+    final CompletableFuture<Void> closed = new CompletableFuture<>();
+
     private final long token;
     private @Nullable SourceConnection connection;
     private @Nullable StandbyException failure;
@@ -140,6 +143,7 @@ final class SessionLink {
 
     void close() {
         scope.close();
+        closed.completeExceptionally(StandbyException.failed("the leader's session has ended"));
         if (connection != null) {
             connection.close();
         }

@@ -341,6 +341,20 @@ public final class SourceFollower implements Agent, AutoCloseable {
         return oldSource.leaseLeft(id);
     }
 
+    /**
+     * Replicates the users that the source has now. Call it on the leader.
+     *
+     * @param exactly whether to read even passwords that have probably not changed
+     */
+    public CompletableFuture<Void> syncUsers(boolean exactly) {
+        return loop.call(() -> {
+            if (session == null || !session.isStreaming()) {
+                throw StandbyException.failed("the standby's leader cannot read its users now");
+            }
+            return session.syncUsers(exactly);
+        });
+    }
+
     public Demotion demotion() {
         return demotion;
     }

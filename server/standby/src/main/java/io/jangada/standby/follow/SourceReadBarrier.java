@@ -82,6 +82,11 @@ public final class SourceReadBarrier implements Agent, AutoCloseable {
     @Override
     public boolean doWork() {
         boolean more = loop.runSome();
+        StandbyState state = context.machine().state();
+        if (state.phase() == StandbyState.Phase.PROMOTED && !state.isReadOnly()) {
+            // The source has nothing to add any more, and may be stopped at any moment.
+            endAll(null);
+        }
         long revision = context.machine().store().revision();
         while (!waiting.isEmpty() && waiting.element().revision <= revision) {
             end(waiting.remove(), null);
@@ -159,7 +164,12 @@ public final class SourceReadBarrier implements Agent, AutoCloseable {
         }
     }
 
-    private void endAll(Queue<Read> reads, String failure) {
+    private void endAll(@Nullable String failure) {
+        disconnect();
+        List.of(unasked, asked, waiting).forEach(reads -> endAll(reads, failure));
+    }
+
+    private void endAll(Queue<Read> reads, @Nullable String failure) {
         while (!reads.isEmpty()) {
             end(reads.remove(), failure);
         }
@@ -180,7 +190,6 @@ public final class SourceReadBarrier implements Agent, AutoCloseable {
 
     @Override
     public void close() {
-        disconnect();
-        List.of(unasked, asked, waiting).forEach(reads -> endAll(reads, "this member is stopping"));
+        endAll("this member is stopping");
     }
 }

@@ -109,6 +109,9 @@ public interface SourceConnection extends AutoCloseable {
 
     CompletableFuture<Snapshot> snapshot();
 
+    /** Sends a client's request at most once. If the result fails, the outcome is unknown. */
+    CompletableFuture<Forwarded> forward(SourceRequest request);
+
     SourceControl control();
 
     /** Ends all calls. Idempotent. */

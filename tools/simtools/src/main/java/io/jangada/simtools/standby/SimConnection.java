@@ -10,8 +10,10 @@ import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.store.Store;
 import io.jangada.raft.Bytes;
 import io.jangada.simtools.operator.ResumedWatch;
+import io.jangada.standby.source.Forwarded;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.SourceControl;
+import io.jangada.standby.source.SourceRequest;
 import io.jangada.standby.source.Spool;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
@@ -145,6 +147,12 @@ abstract class SimConnection implements SourceConnection, SourceControl {
     @Override
     public CompletableFuture<Long> leaseSecondsLeft(long id) {
         return ask(() -> -1L);
+    }
+
+    @Override
+    public CompletableFuture<Forwarded> forward(SourceRequest request) {
+        return CompletableFuture.completedFuture(
+                new Forwarded.NotSent("this source takes only its own clients' writes"));
     }
 
     @Override

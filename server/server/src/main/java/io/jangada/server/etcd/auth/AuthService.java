@@ -100,9 +100,9 @@ public final class AuthService {
                         (result, _) -> executor.respond(out, result.revision(), empty));
         if (!(request instanceof AuthUserAddRequest
                 || request instanceof AuthUserChangePasswordRequest)) {
-            write.propose(toCommand(request));
+            write.propose(toCommand(request), (Message) request);
         } else if (write.requireRoot()) { // Other callers must not cause the costly hashing.
-            passwords.submit(call, () -> write.propose(toCommand(request)));
+            passwords.submit(call, () -> write.propose(toCommand(request), (Message) request));
         }
     }
 

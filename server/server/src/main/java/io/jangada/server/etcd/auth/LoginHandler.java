@@ -19,6 +19,7 @@ import io.jangada.server.etcd.rpc.ReturningCalls;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.JwtTokens;
+import io.jangada.standby.follow.SourceForwarder;
 
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +35,9 @@ final class LoginHandler {
 
     /** Far above any real name and password. A thousand waiting logins then take at most 64 MiB. */
     private static final int LOGIN_BYTES_MAX = 1 << 16;
+
+    /** etcdctl gives a login only two seconds. */
+    private static final long SOURCE_WAIT_MILLIS = 1000;
 
     private final RequestExecutor executor;
     private final Supplier<AuthStore> auth;
@@ -105,9 +109,22 @@ final class LoginHandler {
                 Future<?> _ = call.schedule(this::onDelayElapsed, delayNanos, TimeUnit.NANOSECONDS);
             } else {
                 fallback.readOrFallBack(
-                        call,
-                        () -> passwords.submit(call, () -> authenticate(/* hasRead= */ true)),
-                        this::authenticateWithoutQuorum);
+                        call, this::authenticateWithQuorum, this::authenticateWithoutQuorum);
+            }
+        }
+
+        /** A standby without its source goes by its own users, so that it can still be read. */
+        private void authenticateWithQuorum() {
+            Runnable check = () -> passwords.submit(call, () -> authenticate(/* hasRead= */ true));
+            SourceForwarder forwarder = executor.replica().standby().forwarder();
+            if (forwarder == null || !executor.replica().isStandby()) {
+                check.run();
+            } else {
+                var _ =
+                        forwarder
+                                .awaitUsers()
+                                .orTimeout(SOURCE_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+                                .whenComplete((_, _) -> call.execute(check));
             }
         }
 

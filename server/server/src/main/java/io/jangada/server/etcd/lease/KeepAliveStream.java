@@ -8,11 +8,14 @@ import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
+import io.jangada.kv.auth.Authorizer;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.store.Store;
+import io.jangada.server.etcd.rpc.Forwarding;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.standby.source.SourceRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -143,12 +146,38 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
         inFlight.add(renewal);
         unanswered++;
         reading = false;
-        if (caller != null && checksUser) {
-            // The check reads keys of the lease.
-            executor.readers().executor().execute(() -> checkAndRenew(caller, renewal));
+        if (executor.replica().standby().forwards()) {
+            forward(renewal);
         } else {
-            renewal.submit();
+            renew(renewal, checksUser ? caller : null);
         }
+        resumeReading();
+    }
+
+    private void renew(Renewal renewal, @Nullable Caller checked) {
+        if (checked == null) {
+            renewal.submit();
+        } else {
+            // The check reads keys of the lease.
+            executor.readers().executor().execute(() -> checkAndRenew(checked, renewal));
+        }
+    }
+
+    private void forward(Renewal renewal) {
+        long id = renewal.query.id();
+        Authorizer guard = executor.guard();
+        new Forwarding(
+                        new SourceRequest.LeaseQuery(/* renew= */ true, id),
+                        () -> guard.checkLeaseWrite(call.caller(), id, executor.replica().store()),
+                        answer -> renewal.onResult(answer.ttl()),
+                        this::onRefused,
+                        () -> renew(renewal, guard.isEnabled() ? call.caller() : null))
+                .start(executor, call, () -> {});
+    }
+
+    private void onRefused(Throwable error) {
+        unanswered--;
+        fail(error);
         resumeReading();
     }
 
@@ -177,11 +206,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
             renewal.submit();
         } catch (RuntimeException | OutOfMemoryError fault) {
             Status status = StoreReaders.statusOf(fault);
-            call.execute(() -> {
-                unanswered--;
-                fail(status.asRuntimeException());
-                resumeReading();
-            });
+            call.execute(() -> onRefused(status.asRuntimeException()));
         }
     }
 

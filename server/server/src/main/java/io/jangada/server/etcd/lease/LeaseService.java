@@ -23,6 +23,7 @@ import io.jangada.kv.Lease;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.store.Store;
+import io.jangada.server.etcd.rpc.Forwarding;
 import io.jangada.server.etcd.rpc.OpenCalls;
 import io.jangada.server.etcd.rpc.PreparedResponse;
 import io.jangada.server.etcd.rpc.RequestExecutor;
@@ -30,6 +31,8 @@ import io.jangada.server.etcd.rpc.ResponseReservation;
 import io.jangada.server.etcd.rpc.SessionRequest;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.EtcdError;
+import io.jangada.standby.source.Forwarded;
+import io.jangada.standby.source.SourceRequest;
 
 import java.util.Arrays;
 import java.util.List;
@@ -53,15 +56,19 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
                 new LeaseGrant(id, ttl),
                 out::onError,
                 result -> {
-                    long granted = session == null ? ttl : grantedTtl(request, id, ttl);
+                    long granted =
+                            session != null || executor.replica().standby().forwards()
+                                    ? grantedTtl(request, id, ttl)
+                                    : ttl;
                     var body = LeaseGrantResponse.newBuilder().setID(id).setTTL(granted);
                     executor.respond(out, result.revision(), body.build());
                 });
     }
 
     /**
-     * Returns the TTL for a response in a session, whose first attempt may have gone to a member
-     * with another minimum. An ID that the client chose may belong to a newer lease by now.
+     * Returns the TTL of a grant that may have met another minimum: the source's, or that of the
+     * member that got a session's first attempt. An ID that the client chose may belong to a newer
+     * lease by now.
      */
     private long grantedTtl(LeaseGrantRequest request, long id, long proposed) {
         Lease lease = executor.replica().store().lease(id);
@@ -91,11 +98,35 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
             LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> out) {
         CallContext call = CallContext.current();
         EtcdError.throwIfRefused(executor.checkAuthenticated(call.caller()));
-        if (executor.replica().isStandby()) {
+        if (executor.replica().standby().forwards()) {
+            new Forwarding(
+                            new SourceRequest.LeaseQuery(/* renew= */ false, request.getID()),
+                            () -> null, // The response is checked when it is built.
+                            answer -> respondWithTimeToLive(call, request, Ttl.of(answer), out),
+                            out::onError,
+                            () -> askLeader(call, request, out))
+                    .start(executor, call);
+        } else if (executor.replica().isStandby()) {
             // No member keeps the time, and the standby that asks needs only the granted TTL.
-            executor.afterRead(out, () -> respondWithTimeToLive(call, request, 0, out));
-            return;
+            executor.afterRead(out, () -> respondWithTimeToLive(call, request, new Ttl(0, 0), out));
+        } else {
+            askLeader(call, request, out);
         }
+    }
+
+    /**
+     * @param granted 0 for that of this member's store
+     */
+    private record Ttl(long left, long granted) {
+        static Ttl of(Forwarded.Answered answer) {
+            return new Ttl(answer.ttl(), answer.grantedTtl());
+        }
+    }
+
+    private void askLeader(
+            CallContext call,
+            LeaseTimeToLiveRequest request,
+            StreamObserver<LeaseTimeToLiveResponse> out) {
         Runnable unpinCall = call.memory().pinCall();
         CompletableFuture<Long> remaining = new CompletableFuture<>();
         renewals.submit(
@@ -111,7 +142,7 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
                     if (seconds == PendingQuery.UNKNOWN) {
                         out.onError(EtcdError.TIMED_OUT.exception());
                     } else {
-                        respondWithTimeToLive(call, request, seconds, out);
+                        respondWithTimeToLive(call, request, new Ttl(seconds, 0), out);
                     }
                 };
         // The leader has the time and this member's store the rest, so both are read side by side.
@@ -128,9 +159,9 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
     private void respondWithTimeToLive(
             CallContext call,
             LeaseTimeToLiveRequest request,
-            long seconds,
+            Ttl ttl,
             StreamObserver<LeaseTimeToLiveResponse> out) {
-        Runnable respond = () -> sendTimeToLive(call, request, seconds, out);
+        Runnable respond = () -> sendTimeToLive(call, request, ttl, out);
         if (request.getKeys()) {
             executor.readers().scan(call, out, respond);
         } else {
@@ -142,7 +173,7 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
     private void sendTimeToLive(
             CallContext call,
             LeaseTimeToLiveRequest request,
-            long seconds,
+            Ttl ttl,
             StreamObserver<LeaseTimeToLiveResponse> out) {
         Store store = executor.replica().store();
         checkRead(call, request.getKeys() ? List.of(request.getID()) : List.of(), store);
@@ -152,10 +183,11 @@ public record LeaseService(RequestExecutor executor, LeaseRenewalBatcher renewal
                         .setID(request.getID())
                         .setTTL(-1);
         Lease lease = store.lease(request.getID());
-        if (lease != null && seconds != LeaseExpirer.GONE) {
-            response.setTTL(seconds).setGrantedTTL(lease.ttl());
+        long granted = ttl.granted() == 0 && lease != null ? lease.ttl() : ttl.granted();
+        if (granted > 0 && ttl.left() != LeaseExpirer.GONE) {
+            response.setTTL(ttl.left()).setGrantedTTL(granted);
             if (request.getKeys()) {
-                Runnable again = () -> respondWithTimeToLive(call, request, seconds, out);
+                Runnable again = () -> respondWithTimeToLive(call, request, ttl, out);
                 new ResponseReservation(call, out, again)
                         .sendOrReadAgain(LeasedKeys.respond(call, store, response.build()));
                 return;

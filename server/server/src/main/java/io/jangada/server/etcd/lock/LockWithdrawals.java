@@ -8,6 +8,9 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.standby.follow.SourceForwarder;
+import io.jangada.standby.source.Forwarded;
+import io.jangada.standby.source.SourceRequest;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +32,21 @@ final class LockWithdrawals {
     }
 
     private static void attempt(Replica replica, Txn txn, int refusals) {
+        SourceForwarder forwarder = replica.standby().forwarder();
+        if (forwarder != null && replica.isStandby()) {
+            CompletableFuture<?> _ =
+                    forwarder
+                            .forward(
+                                    new SourceRequest.Write(txn),
+                                    () -> CompletableFuture.completedFuture(null))
+                            .thenAccept(outcome -> {
+                                if (!(outcome instanceof Forwarded.Answered)
+                                        && refusals < REFUSALS_MAX) {
+                                    retry(replica, txn, refusals + 1);
+                                }
+                            });
+            return;
+        }
         replica.propose(
                 Caller.MEMBER,
                 txn,

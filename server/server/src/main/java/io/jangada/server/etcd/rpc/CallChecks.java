@@ -284,9 +284,10 @@ public final class CallChecks {
         StandbyGate gate = replica.standby();
         boolean isStopped = ServingTable.isStoppedByFence(state, rules.name(), client);
         // Only the source's leader knows how long a lease has left.
-        if ((isStopped && rules.isUnary())
-                || rules.is(Trait.KEEP_ALIVE)
-                || (rules.is(Trait.TIME_TO_LIVE) && client != ClientKind.STANDBY)) {
+        boolean needsSource =
+                rules.is(Trait.KEEP_ALIVE)
+                        || (rules.is(Trait.TIME_TO_LIVE) && client != ClientKind.STANDBY);
+        if ((isStopped && rules.isUnary()) || (needsSource && gate.forwarder() == null)) {
             throw gate.refusal();
         }
         // Clients reopen a watch after this code, and so outlast the fence of a switchover.

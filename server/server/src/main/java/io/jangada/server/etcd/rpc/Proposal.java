@@ -1,5 +1,7 @@
 package io.jangada.server.etcd.rpc;
 
+import com.google.protobuf.MessageLite;
+
 import io.jangada.database.Commands;
 import io.jangada.database.DatabaseResultCodec;
 import io.jangada.frontend.admission.BusyRetry;
@@ -9,6 +11,7 @@ import io.jangada.frontend.memory.StateMemory;
 import io.jangada.frontend.memory.StateMemory.Growth;
 import io.jangada.frontend.memory.StateMemory.Use;
 import io.jangada.kv.Command;
+import io.jangada.kv.Disarm;
 import io.jangada.kv.LeaseGrant;
 import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Operation;
@@ -27,6 +30,7 @@ import io.jangada.node.internal.queue.ProposalCompletion;
 import io.jangada.node.internal.session.ProposalReply;
 import io.jangada.node.internal.timing.Phase;
 import io.jangada.node.internal.wire.SessionCommand;
+import io.jangada.node.session.SessionError;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Status;
 import io.jangada.server.etcd.state.EtcdError;
@@ -34,6 +38,7 @@ import io.jangada.server.etcd.state.RejectedRequest;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServingState;
 import io.jangada.server.etcd.state.StateCosts;
+import io.jangada.standby.source.SourceRequest;
 
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +46,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 
 /**
  * One write of a call, from its checks to its outcome. It reaches the node, and comes back to the
@@ -115,10 +121,13 @@ public abstract class Proposal implements ProposalCompletion<Result>, Runnable {
         ServingState serving = replica.serving();
         Refusal invalid = RequestValidator.check(write, executor.txnOpsMax());
         caller = call.caller();
-        if (serving.isReadOnly()) {
+        if (serving.isReadOnly()
+                && (replica.standby().forwarder() == null || write instanceof Disarm)) {
             onError(replica.standby().refusal());
         } else if (invalid != null) {
             fail(EtcdError.of(invalid));
+        } else if (serving.isReadOnly()) {
+            forward(write);
         } else if (serving.isFull() && replica.isDiskFull() && growsStore(write)) {
             reject(Refusal.NO_SPACE);
         } else if (executor.lostRevisions().areNamedBy(write)) {
@@ -128,9 +137,42 @@ public abstract class Proposal implements ProposalCompletion<Result>, Runnable {
         }
     }
 
+    private void forward(Command write) {
+        forward(
+                new SourceRequest.Write(write),
+                () -> {
+                    Caller user = call.caller();
+                    return user.name().isEmpty()
+                            ? executor.checkAuthenticated(user) // Even without keys.
+                            : executor.guard().check(user, write, replica.store());
+                },
+                () -> propose(write));
+    }
+
+    /** The source knows nothing of a session, and so would apply a retry again. */
+    private void forward(SourceRequest request, Supplier<@Nullable Refusal> check, Runnable own) {
+        if (session == null) {
+            new Forwarding(
+                            request,
+                            check,
+                            answer -> onApplied(0, admit(answer.result())),
+                            this::onError,
+                            own)
+                    .start(executor, call);
+        } else {
+            onError(SessionErrors.of(SessionError.EXPIRED));
+        }
+    }
+
     /** Proposes a change of users or roles, whose call has just made a linearizable read. */
-    public final void propose(AuthCommand change) {
-        if (replica.isStandby()) {
+    public final void propose(AuthCommand change, MessageLite request) {
+        if (replica.standby().forwards()) {
+            call.execute(() ->
+                    forward(
+                            new SourceRequest.ChangeUsers(change, request),
+                            () -> executor.guard().checkRoot(call.caller()),
+                            () -> propose(change, request)));
+        } else if (replica.isStandby()) {
             onError(replica.standby().refusal());
         } else if (requireRoot()) {
             submit(replica.encode(caller, change), Use.USERS, StateCosts.ofChange(change));

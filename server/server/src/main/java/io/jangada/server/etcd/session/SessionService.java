@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.session;
 
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import io.jangada.api.internal.SessionMetadata;
 import io.jangada.api.jangadapb.SessionCheckRequest;
@@ -32,6 +33,11 @@ public record SessionService(RequestExecutor executor) implements SessionGrpc.As
     public void open(SessionOpenRequest request, StreamObserver<SessionOpenResponse> out) {
         CallContext call = CallContext.current();
         EtcdError.throwIfRefused(executor.checkAuthenticated(call.caller()));
+        if (executor.replica().standby().forwards()) {
+            throw Status.UNIMPLEMENTED
+                    .withDescription("jangada: a standby that forwards writes opens no sessions")
+                    .asRuntimeException();
+        }
         long ttl =
                 request.getTTL() == 0
                         ? SessionMetadata.TTL_SECONDS_DEFAULT

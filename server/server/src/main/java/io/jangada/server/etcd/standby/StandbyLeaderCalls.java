@@ -3,12 +3,14 @@ package io.jangada.server.etcd.standby;
 import com.google.protobuf.InvalidProtocolBufferException;
 
 import io.jangada.api.jangadapb.StandbyStatusResponse;
+import io.jangada.node.ReadOutcome;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.SourceFollower;
+import io.jangada.standby.follow.SourceForwarder;
 import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.transport.internal.connection.PeerRpcHandler;
@@ -19,21 +21,26 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /**
- * Takes a request for the status or a promotion to the leader, which alone follows the source.
+ * Takes a request for the status, the users or a promotion to the leader, which alone follows the
+ * source.
  *
  * <p>A request is two letters, and so shorter than a lease query. A response is one byte, followed
  * by the status or by the text of a failure.
  */
-public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
+public record StandbyLeaderCalls(Replica replica, PeerRpc peers)
+        implements SourceForwarder.Cluster {
     private static final Bytes STATUS = Bytes.utf8("SS");
 
     private static final Bytes CANCEL = Bytes.utf8("SC");
+    private static final Bytes USERS = Bytes.utf8("SU");
+    private static final Bytes EXACT_USERS = Bytes.utf8("SX");
     private static final Map<PromotionMode, Bytes> PROMOTIONS =
             new EnumMap<>(
                     Map.of(
@@ -49,6 +56,7 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
     private static final byte FAILED = 2;
 
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration USERS_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration PROMOTION_TIMEOUT = Duration.ofMinutes(30);
 
     public SourceProbes probes() {
@@ -68,6 +76,18 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
         return askLeader(CANCEL, PROMOTION_TIMEOUT);
     }
 
+    @Override
+    public CompletableFuture<Boolean> catchUp() {
+        return replica.node()
+                .readDirect(replica.settings().reads(), null)
+                .thenApply(ReadOutcome.Ready.class::isInstance);
+    }
+
+    @Override
+    public CompletableFuture<?> syncUsers(boolean exactly) {
+        return askLeader(exactly ? EXACT_USERS : USERS, USERS_TIMEOUT);
+    }
+
     private CompletableFuture<StandbyStatusResponse> askLeader(Bytes request, Duration timeout) {
         ServerId leader = replica.leader();
         boolean needsLeader = !request.equals(STATUS) || replica.standby().hasSource();
@@ -85,6 +105,9 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
             if (request.equals(promotion.getValue())) {
                 return follower.promote(promotion.getKey()).thenApply(_ -> ownStatus());
             }
+        }
+        if (request.equals(USERS) || request.equals(EXACT_USERS)) {
+            return follower.syncUsers(request.equals(EXACT_USERS)).thenApply(_ -> ownStatus());
         }
         return request.equals(CANCEL)
                 ? follower.cancelPromotion().thenApply(_ -> ownStatus())
@@ -112,8 +135,7 @@ public record StandbyLeaderCalls(Replica replica, PeerRpc peers) {
     /** Returns a handler that responds to these requests, and passes on all others. */
     public PeerRpcHandler answerBefore(PeerRpcHandler others) {
         return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
-            if (request.equals(STATUS)
-                    || request.equals(CANCEL)
+            if (List.of(STATUS, CANCEL, USERS, EXACT_USERS).contains(request)
                     || PROMOTIONS.containsValue(request)) {
                 CompletableFuture<?> _ =
                         serve(request)

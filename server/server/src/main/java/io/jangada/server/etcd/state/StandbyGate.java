@@ -3,6 +3,7 @@ package io.jangada.server.etcd.state;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.standby.follow.SourceFollower;
+import io.jangada.standby.follow.SourceForwarder;
 import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.state.Fence;
 import io.jangada.standby.state.StandbyMachine;
@@ -19,6 +20,7 @@ public final class StandbyGate {
     private final @Nullable String configuredSource;
     private volatile @Nullable SourceFollower follower;
     private volatile @Nullable SourceReadBarrier barrier;
+    private volatile @Nullable SourceForwarder forwarder;
 
     /**
      * @param configuredSource null if the member was started without {@code --follow}
@@ -32,6 +34,21 @@ public final class StandbyGate {
     public void connect(SourceFollower sourceFollower, SourceReadBarrier readBarrier) {
         follower = sourceFollower;
         barrier = readBarrier;
+    }
+
+    /** Called before the member accepts clients, if it has {@code --follow-forward}. */
+    public void forwardThrough(SourceForwarder agent) {
+        forwarder = agent;
+    }
+
+    /** Returns null if the cluster refuses writes while it is read-only. */
+    public @Nullable SourceForwarder forwarder() {
+        return forwarder == null || isFenced() ? null : forwarder;
+    }
+
+    /** Whether writes go to the source now. */
+    public boolean forwards() {
+        return forwarder != null && hasSource();
     }
 
     public SourceFollower follower() {
