@@ -106,6 +106,16 @@ serviceAccount:
   # With false, an administrator has to create the Role and the RoleBinding of templates/membership.yaml.
   createRole: true
 
+# Objects for the Prometheus Operator, whose CRDs must be installed.
+monitoring:
+  # Scrapes all members, as the job NAMESPACE/NAME.
+  serviceMonitor: false
+  interval: 15s
+  # The alerts of files/alerts.yaml. With serviceMonitor, they watch only this release.
+  prometheusRule: false
+  # The labels by which your Prometheus selects both, such as {release: kube-prometheus-stack}.
+  labels: {}
+
 # Makes a new cluster a read-only standby of an etcd or a Jangada. A primary needs only the Secrets, to follow its standby after a switchover.
 standby:
   # The client URLs of the source's members (--follow), such as [https://etcd-0.example.com:2379].

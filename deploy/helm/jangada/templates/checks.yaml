@@ -55,9 +55,9 @@
 {{- end -}}
 {{- end -}}
 
-{{- range $label := keys (.Values.commonLabels | default dict) (.Values.podLabels | default dict) -}}
+{{- range $label := keys (.Values.commonLabels | default dict) (.Values.podLabels | default dict) ((.Values.monitoring | default dict).labels | default dict) -}}
 {{- if regexMatch "^(app.kubernetes.io/(name|instance|component|managed-by)|helm.sh/chart)$" $label -}}
-{{- fail (printf "the chart sets the label %s; remove it from commonLabels and podLabels" $label) -}}
+{{- fail (printf "the chart sets the label %s; remove it from commonLabels, podLabels and monitoring.labels" $label) -}}
 {{- end -}}
 {{- end -}}
 

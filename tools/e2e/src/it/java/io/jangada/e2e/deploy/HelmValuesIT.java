@@ -12,9 +12,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.yaml.snakeyaml.Yaml;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 /** What the chart accepts and refuses before it reaches a cluster. */
 final class HelmValuesIT {
@@ -68,6 +72,8 @@ final class HelmValuesIT {
                     standby.endpoints[0]=http://u:p@a:1  | standby/endpoints/0
                     standby.endpoints[0]=http://a:1,standby.caSecretName=a | use https
                     standby.endpoints[0]=http://a:1,restore.enabled=true   | a standby starts empty
+                    monitoring.interval=15               | monitoring/interval
+                    monitoring.labels.helm\\.sh/chart=a  | sets the label helm.sh/chart
                     tls.clientSecretName=root            | set tls.secretName too
                     tls.secretName=a,backup.enabled=true | set tls.clientSecretName
                     """)
@@ -104,6 +110,40 @@ final class HelmValuesIT {
         assertThat(template("jangada", "standby=null").out())
                 .contains("kind: StatefulSet")
                 .doesNotContain("--follow");
+    }
+
+    @Test
+    void needsTheOperatorsCrdsOnlyOnRequest() {
+        for (String values : List.of("replicas=3", "monitoring=null")) {
+            assertThat(template("jangada", values).out())
+                    .contains("kind: StatefulSet")
+                    .doesNotContain("monitoring.coreos.com");
+        }
+    }
+
+    @Test
+    void alertsWatchTheJobOfTheServiceMonitor() throws IOException {
+        String rules = Files.readString(DeployFiles.PROMETHEUS.resolve("alerts.yaml"));
+        String own = rules.replace("job=~\".*jangada.*\"", "job=\"default/a-jangada\"");
+        String both = "monitoring.prometheusRule=true,monitoring.serviceMonitor=true,monitoring.labels.release=stack";
+
+        assertThat(own).doesNotContain("job=~");
+        assertThat(object("PrometheusRule", both).get("spec")).isEqualTo(new Yaml().load(own));
+        assertThat(object("PrometheusRule", "monitoring.prometheusRule=true").get("spec"))
+                .isEqualTo(new Yaml().load(rules));
+        assertThat(object("ServiceMonitor", both).toString())
+                .contains("release=stack", "port=metrics", "replacement=default/a-jangada");
+    }
+
+    private Map<?, ?> object(String kind, String values) {
+        ExitResult run = template("a", values);
+        assertThat(run.status()).as(run.out()).isZero();
+        for (Object document : new Yaml().loadAll(run.out())) {
+            if (document instanceof Map<?, ?> object && kind.equals(object.get("kind"))) {
+                return object;
+            }
+        }
+        throw new AssertionError("no " + kind + " in " + run.out());
     }
 
     @Test
