@@ -1,15 +1,12 @@
 package io.jangada.cli.diff;
 
-import static io.jangada.cli.output.JsonObjectWriter.base64;
+import static io.jangada.cli.pairs.PairText.event;
 
-import io.jangada.cli.output.JsonObjectWriter;
 import io.jangada.cli.pairs.PairText;
 import io.jangada.cli.text.ByteText;
 import io.jangada.client.KeyValue;
 
 import org.jspecify.annotations.Nullable;
-
-import java.util.Objects;
 
 /** Formats the lines of a difference in one output format. */
 sealed interface DiffPrinter {
@@ -37,21 +34,8 @@ sealed interface DiffPrinter {
 
         @Override
         public String change(@Nullable KeyValue first, @Nullable KeyValue second) {
-            if (first == null || second == null) {
-                KeyValue only = Objects.requireNonNullElse(first, second);
-                return (first == null ? "+ " : "- ") + text.key(only.key()) + ": " + state(only, 0);
-            }
-            int offset = PairText.offset(first.value(), second.value());
-            return "~ "
-                    + text.key(first.key())
-                    + ": "
-                    + state(first, offset)
-                    + " -> "
-                    + state(second, offset);
-        }
-
-        private String state(KeyValue pair, int offset) {
-            return text.state(pair.value(), offset, pair.lease());
+            return (first == null ? "+ " : second == null ? "- " : "~ ")
+                    + text.change(first, second);
         }
 
         @Override
@@ -73,16 +57,7 @@ sealed interface DiffPrinter {
 
         @Override
         public String change(@Nullable KeyValue first, @Nullable KeyValue second) {
-            JsonObjectWriter json =
-                    event(first == null ? "create" : second == null ? "delete" : "update")
-                            .raw("key", base64(Objects.requireNonNullElse(first, second).key()));
-            if (second != null) {
-                json.raw("value", base64(second.value())).number("lease", second.lease());
-            }
-            if (first != null) {
-                json.raw("prev_value", base64(first.value())).number("prev_lease", first.lease());
-            }
-            return json.toString();
+            return PairText.changeEvent(first, second).toString();
         }
 
         @Override
@@ -93,10 +68,6 @@ sealed interface DiffPrinter {
                     .raw("delete", deleted)
                     .raw("unchanged", unchanged)
                     .toString();
-        }
-
-        private static JsonObjectWriter event(String type) {
-            return JsonObjectWriter.object().string("type", type);
         }
     }
 }

@@ -121,10 +121,9 @@ record GuardedWriter(
 
     /** Handles the leases that have ended since the difference was computed. */
     private List<KeyWrite> withoutGoneLeases(List<KeyWrite> writes) {
-        LiveLeases leases = new LiveLeases(client);
         List<KeyWrite> remaining = new ArrayList<>();
         for (KeyWrite write : writes) {
-            if (!leases.isGone(write.lease())) {
+            if (!write.isLeaseGone(client)) {
                 remaining.add(write);
             } else if (options.detachLeases()) {
                 printer.detached(write);

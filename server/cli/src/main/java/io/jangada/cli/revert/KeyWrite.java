@@ -2,6 +2,7 @@ package io.jangada.cli.revert;
 
 import com.google.protobuf.ByteString;
 
+import io.jangada.client.Client;
 import io.jangada.client.Compare;
 import io.jangada.client.KeyValue;
 import io.jangada.client.Operation;
@@ -45,6 +46,10 @@ record KeyWrite(ByteString key, long baseModRevision, @Nullable ByteString value
         return current == null
                 ? value == null
                 : current.value().equals(value) && current.lease() == lease;
+    }
+
+    boolean isLeaseGone(Client client) {
+        return lease != 0 && client.leaseTimeToLive(lease, false).ttl() < 0;
     }
 
     KeyWrite withoutLease() {

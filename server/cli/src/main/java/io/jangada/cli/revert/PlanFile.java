@@ -10,6 +10,7 @@ import com.google.protobuf.CodedOutputStream;
 
 import io.jangada.cli.text.ByteText;
 import io.jangada.cli.text.CommandException;
+import io.jangada.cli.tool.BackupReader.Action;
 
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -25,13 +26,8 @@ import java.util.Objects;
  * Holds the writes on disk until the whole difference is known, so that a failed read changes no
  * key. Only the user can read the file, and it loses its name as soon as it is open.
  */
-final class PlanFile implements RevertPlanner.Plan, AutoCloseable {
+final class PlanFile implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
-
-    /** Receives the writes of one transaction. */
-    interface TransactionAction {
-        void run(List<KeyWrite> writes) throws InterruptedException;
-    }
 
     private final Path directory;
     private final FileChannel file;
@@ -48,37 +44,34 @@ final class PlanFile implements RevertPlanner.Plan, AutoCloseable {
         out = CodedOutputStream.newInstance(Channels.newOutputStream(file), BUFFER_BYTES);
     }
 
-    @Override
-    public void add(KeyWrite write, boolean startsTransaction) {
+    void addTransaction(List<KeyWrite> writes) {
         try {
-            out.writeBoolNoTag(startsTransaction);
-            out.writeBytesNoTag(write.key());
-            out.writeInt64NoTag(write.baseModRevision());
-            out.writeBoolNoTag(write.value() != null);
-            out.writeBytesNoTag(Objects.requireNonNullElse(write.value(), ByteString.EMPTY));
-            out.writeInt64NoTag(write.lease());
+            out.writeInt32NoTag(writes.size());
+            for (KeyWrite write : writes) {
+                out.writeBytesNoTag(write.key());
+                out.writeInt64NoTag(write.baseModRevision());
+                out.writeBoolNoTag(write.value() != null);
+                out.writeBytesNoTag(Objects.requireNonNullElse(write.value(), ByteString.EMPTY));
+                out.writeInt64NoTag(write.lease());
+            }
         } catch (IOException failed) {
             throw explain(failed);
         }
     }
 
-    void forEachTransaction(TransactionAction action) throws InterruptedException {
+    void forEachTransaction(Action<List<KeyWrite>> action) throws InterruptedException {
         try {
             out.flush();
-            CodedInputStream in =
+            var in =
                     CodedInputStream.newInstance(
                             Channels.newInputStream(file.position(0)), BUFFER_BYTES);
-            List<KeyWrite> writes = new ArrayList<>();
             while (!in.isAtEnd()) {
                 in.resetSizeCounter(); // Otherwise the stream ends at 2 GiB.
-                if (in.readBool() && !writes.isEmpty()) {
-                    action.run(writes);
-                    writes = new ArrayList<>();
+                List<KeyWrite> writes = new ArrayList<>();
+                for (int left = in.readInt32(); left > 0; left--) {
+                    writes.add(read(in));
                 }
-                writes.add(read(in));
-            }
-            if (!writes.isEmpty()) {
-                action.run(writes);
+                action.accept(writes);
             }
         } catch (IOException failed) {
             throw explain(failed);

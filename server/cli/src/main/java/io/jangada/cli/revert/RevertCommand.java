@@ -6,9 +6,11 @@ import io.jangada.api.jangadapb.RevisionAtRequest;
 import io.jangada.cli.args.CommandFlags;
 import io.jangada.cli.args.GlobalFlags;
 import io.jangada.cli.pairs.PairSource;
+import io.jangada.cli.pairs.PairText;
 import io.jangada.cli.pairs.StorePairs;
 import io.jangada.cli.text.CommandConsole;
 import io.jangada.cli.text.CommandException;
+import io.jangada.cli.text.LineBuffer;
 import io.jangada.cli.tool.BackupReader;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
@@ -19,6 +21,7 @@ import io.jangada.client.UnaryCaller;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Runs {@code revert}: computes the whole difference, and with {@code --yes} then writes it. */
 public final class RevertCommand {
@@ -26,7 +29,7 @@ public final class RevertCommand {
     private static final int EXIT_SKIPPED = 2;
 
     private final RevertOptions options;
-    private final Map<String, String> environment;
+    private final Path temporaryDirectory;
     private final CommandConsole console;
     private final RevertPrinter printer;
     private final KeySelection keys;
@@ -45,25 +48,27 @@ public final class RevertCommand {
             Map<String, String> environment,
             CommandConsole console) {
         this.options = RevertOptions.of(flags);
-        this.environment = environment;
+        String variable = environment.getOrDefault("TMPDIR", "");
+        temporaryDirectory =
+                Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
         this.console = console;
         this.keys = KeySelection.of(options.prefixes(), options.patterns());
         settings.requireFormat("simple", "json");
+        boolean isJson = settings.format().equals("json");
         this.printer =
-                settings.format().equals("json")
-                        ? new JsonRevertPrinter(console)
-                        : new SimpleRevertPrinter(console, options, settings.hex());
+                new RevertPrinter(
+                        new LineBuffer(console), options, new PairText(settings.hex()), isJson);
     }
 
     /** Returns the exit status. */
     public int run(Client client) throws InterruptedException {
         try {
             if (!options.apply()) {
-                plan(client, (write, startsTransaction) -> {});
+                plan(client, _ -> {});
                 return 0;
             }
-            try (PlanFile plan = new PlanFile(temporaryDirectory())) {
-                plan(client, plan);
+            try (PlanFile plan = new PlanFile(temporaryDirectory)) {
+                plan(client, plan::addTransaction);
                 apply(client, plan);
             }
             return totals.skipped == 0 ? 0 : EXIT_SKIPPED;
@@ -77,23 +82,18 @@ public final class RevertCommand {
             }
             throw failure;
         } finally {
-            printer.flush();
+            printer.out().flush();
         }
     }
 
-    private Path temporaryDirectory() {
-        String variable = environment.getOrDefault("TMPDIR", "");
-        return Path.of(variable.isEmpty() ? System.getProperty("java.io.tmpdir") : variable);
-    }
-
     /** Prints the difference, and gives its writes to {@code plan}. */
-    private void plan(Client client, RevertPlanner.Plan plan) throws InterruptedException {
+    private void plan(Client client, Consumer<List<KeyWrite>> plan) throws InterruptedException {
         Result.Header cluster = StorePairs.header(client, keys.ranges().getFirst());
         base = StorePairs.resolve("--base-revision", options.baseRevision(), cluster);
         pinFlags = "--base-revision " + base;
         PairSource current =
                 pairsAt(client, "--base-revision", base, "preview the difference again without it");
-        var planner = new RevertPlanner(options, new LiveLeases(client), printer, totals, plan);
+        var planner = new RevertPlanner(client, printer, totals, plan);
         String from = options.from();
         if (from == null) {
             String time = options.toTime();
@@ -122,7 +122,6 @@ public final class RevertCommand {
                     });
         }
         printer.planned(totals, pinFlags);
-        printer.flush();
     }
 
     private PairSource pairsAt(Client client, String name, long revision, String advice) {
@@ -164,12 +163,9 @@ public final class RevertCommand {
 
     @SuppressWarnings("try")
     private void apply(Client client, PlanFile plan) throws InterruptedException {
-        List<Range> ranges = keys.ranges();
-        long until =
-                totals.creates == 0
-                        ? base
-                        : StorePairs.header(client, ranges.getFirst()).revision();
-        DeletedKeys deleted = DeletedKeys.between(client, ranges, base, until);
+        long now = StorePairs.header(client, keys.ranges().getFirst()).revision();
+        var deleted =
+                DeletedKeys.between(client, keys.ranges(), base, totals.creates == 0 ? base : now);
         GuardedWriter writer = new GuardedWriter(client, options, deleted, printer, totals);
         try (ProgressLine progress = ProgressLine.onTerminal(console::err)) {
             plan.forEachTransaction(writes -> {
@@ -178,7 +174,7 @@ public final class RevertCommand {
                 if (totals.skipped > skipped) {
                     progress.close(); // Erases the line, which the keys would be appended to.
                 }
-                printer.flush();
+                printer.out().flush();
                 progress.update(this::describeProgress);
             });
         } catch (CallException | CommandException | InterruptedException stopped) {

@@ -3,46 +3,47 @@ package io.jangada.cli.revert;
 import io.jangada.cli.pairs.PairMerge;
 import io.jangada.cli.pairs.PairSource;
 import io.jangada.cli.revert.RevertPrinter.SkipReason;
+import io.jangada.client.Client;
 import io.jangada.client.KeyValue;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /**
  * Merges the keys at the base revision with the keys to go back to, prints their difference, and
  * divides its writes into transactions.
  */
 final class RevertPlanner {
+    private static final int CACHED_LEASES_MAX = 10_000;
 
-    /** Receives the writes in key order. */
-    interface Plan {
-        void add(KeyWrite write, boolean startsTransaction);
-    }
-
+    private final Client client;
     private final RevertOptions options;
-    private final LiveLeases leases;
     private final RevertPrinter printer;
     private final RevertTotals totals;
-    private final Plan plan;
-    private long txnOps;
+    private final Consumer<List<KeyWrite>> plan;
+    private final Map<Long, Boolean> goneLeases = new HashMap<>();
+    private final List<KeyWrite> txn = new ArrayList<>();
     private long txnBytes;
 
     RevertPlanner(
-            RevertOptions options,
-            LiveLeases leases,
+            Client client,
             RevertPrinter printer,
             RevertTotals totals,
-            Plan plan) {
-        this.options = options;
-        this.leases = leases;
+            Consumer<List<KeyWrite>> plan) {
+        this.client = client;
+        this.options = printer.options();
         this.printer = printer;
         this.totals = totals;
         this.plan = plan;
     }
 
     void run(KeySelection keys, PairSource base, PairSource target) throws InterruptedException {
-        printer.flush(); // The heading, since the first difference can take long.
         PairMerge.run(
                 base,
                 target,
@@ -60,13 +61,20 @@ final class RevertPlanner {
                         planPut(current, wanted);
                     }
                 });
+        endTransaction();
     }
 
     private void planPut(@Nullable KeyValue current, KeyValue wanted) {
         long modRevision = current == null ? 0 : current.modRevision();
         KeyWrite write = new KeyWrite(wanted.key(), modRevision, wanted.value(), wanted.lease());
         boolean isSatisfied = write.isSatisfiedBy(current);
-        boolean leaseIsGone = !isSatisfied && leases.isGone(write.lease());
+        if (goneLeases.size() >= CACHED_LEASES_MAX) {
+            goneLeases.clear();
+        }
+        boolean leaseIsGone =
+                !isSatisfied
+                        && goneLeases.computeIfAbsent(
+                                write.lease(), _ -> write.isLeaseGone(client));
         // A key that its owner has written again keeps its new lease.
         if (isSatisfied
                 || (leaseIsGone && current != null && current.value().equals(wanted.value()))) {
@@ -89,17 +97,20 @@ final class RevertPlanner {
 
     private void add(@Nullable KeyValue current, KeyWrite write, long goneLease) {
         printer.change(current, write, goneLease);
-        boolean startsTransaction =
-                txnOps == 0
-                        || txnOps == options.txnOpsMax()
-                        || txnBytes + write.requestBytes() > options.txnBytesMax();
-        if (startsTransaction) {
+        if (txn.size() == options.txnOpsMax()
+                || txnBytes + write.requestBytes() > options.txnBytesMax()) {
+            endTransaction();
+        }
+        txn.add(write);
+        txnBytes += write.requestBytes();
+    }
+
+    private void endTransaction() {
+        if (!txn.isEmpty()) {
             totals.plannedTransactions++;
-            txnOps = 0;
+            plan.accept(txn);
+            txn.clear();
             txnBytes = 0;
         }
-        txnOps++;
-        txnBytes += write.requestBytes();
-        plan.add(write, startsTransaction);
     }
 }

@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** The {@code --backup-key-file} of every tool that reads a backup. */
-final class BackupKeyOption {
+record BackupKeyOption(String keyFile) {
     interface FileAction {
         void run(Path file) throws StartupException;
     }
@@ -22,12 +22,6 @@ final class BackupKeyOption {
     }
 
     static final String NAME = "--backup-key-file";
-
-    private final String keyFile;
-
-    BackupKeyOption(String keyFile) {
-        this.keyFile = keyFile;
-    }
 
     BackupKeyOption(ToolArguments arguments) {
         this(arguments.text(NAME, ""));

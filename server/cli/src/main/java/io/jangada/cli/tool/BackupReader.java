@@ -38,7 +38,7 @@ public final class BackupReader {
     public record Origin(
             String from, @Nullable String keyFile, long revision, @Nullable String time) {}
 
-    /** Uses a source of pairs while it is open. */
+    /** A consumer that may wait for the cluster. */
     public interface Action<T> {
         void accept(T source) throws InterruptedException;
     }
@@ -70,15 +70,9 @@ public final class BackupReader {
     public static void read(Origin origin, Range range, Action<BackupPairs> action)
             throws InterruptedException {
         BackupReader reader = new BackupReader(origin, range, action);
-        String time = origin.time();
+        String revision = origin.revision() == 0 ? null : Long.toString(origin.revision());
         try {
-            reader.read(
-                    new RestorePointOptions(
-                                    time == null ? null : ByteText.decode(time),
-                                    origin.revision() == 0
-                                            ? null
-                                            : Long.toString(origin.revision()))
-                            .point());
+            reader.read(new RestorePointOptions(origin.time(), revision).point());
         } catch (StartupException refused) {
             throw BackupPairs.failure(reader.from, refused);
         } catch (CommandException | CallException explained) {
@@ -103,10 +97,14 @@ public final class BackupReader {
 
     private void read(RestorePoint point) throws StartupException {
         try {
-            if (CopyReader.isDataDirectory(from)) {
-                readDirectory(Path.of(from), point);
-            } else if (from.contains("://") || Files.isDirectory(Path.of(from))) {
+            boolean isMember = CopyReader.isDataDirectory(from);
+            if (!isMember && (from.contains("://") || Files.isDirectory(Path.of(from)))) {
                 readContinuousBackup(point);
+            } else if (point instanceof RestorePoint.AtTime && Files.exists(Path.of(from))) {
+                throw new StartupException(
+                        "a time needs a continuous backup, but " + from + " records no times");
+            } else if (isMember) {
+                readDirectory(Path.of(from), point);
             } else {
                 readFile(Path.of(from), point);
             }
@@ -126,11 +124,6 @@ public final class BackupReader {
     @SuppressWarnings("SystemOut")
     private void readDirectory(Path directory, RestorePoint point)
             throws StartupException, IOException {
-        if (point instanceof RestorePoint.AtTime) {
-            throw new StartupException(
-                    "a time needs a continuous backup, but %s is a data directory, which records no times"
-                            .formatted(directory));
-        }
         try (DirectoryCopy copy =
                         DirectoryCopy.open(
                                 directory, SnapshotCommand.temporaryDirectory(Path.of(".")));
@@ -178,11 +171,6 @@ public final class BackupReader {
     }
 
     private void readFile(Path file, RestorePoint point) throws StartupException {
-        if (point instanceof RestorePoint.AtTime && Files.exists(file)) {
-            throw new StartupException(
-                    "--to-time needs a continuous backup, but %s is a file, which records no times"
-                            .formatted(file));
-        }
         Path temporary = SnapshotCommand.temporaryDirectory(BackupRestorer.nearestExisting(file));
         keys.withPlaintext(
                 file,

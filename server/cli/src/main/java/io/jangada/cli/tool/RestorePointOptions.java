@@ -14,23 +14,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The flags that choose a moment of a continuous backup. */
-final class RestorePointOptions {
+record RestorePointOptions(@Nullable String time, @Nullable String revision) {
     /** The date, the time, and either UTC or an offset, after which Go prints the zone's name. */
     private static final Pattern TIME =
             Pattern.compile(
                     "(?i)(\\S+?)(?:T| +)([\\d:.,]+) *"
                             + "(?:Z|UTC|GMT|([+-][\\d:]+)(?: [A-Z]{3,5}| [+-]\\d+)?)");
 
-    private final @Nullable String time;
-    private final @Nullable String revision;
-
     RestorePointOptions(ToolArguments arguments) {
         this(arguments.text("--to-time"), arguments.text("--to-revision"));
-    }
-
-    RestorePointOptions(@Nullable String time, @Nullable String revision) {
-        this.time = time;
-        this.revision = revision;
     }
 
     boolean isSet() {

@@ -125,7 +125,8 @@ final class HelmValuesIT {
     void alertsWatchTheJobOfTheServiceMonitor() throws IOException {
         String rules = Files.readString(DeployFiles.PROMETHEUS.resolve("alerts.yaml"));
         String own = rules.replace("job=~\".*jangada.*\"", "job=\"default/a-jangada\"");
-        String both = "monitoring.prometheusRule=true,monitoring.serviceMonitor=true,monitoring.labels.release=stack";
+        String both =
+                "monitoring.prometheusRule=true,monitoring.serviceMonitor=true,monitoring.labels.release=stack";
 
         assertThat(own).doesNotContain("job=~");
         assertThat(object("PrometheusRule", both).get("spec")).isEqualTo(new Yaml().load(own));

@@ -6,23 +6,28 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
 
+import io.jangada.cli.args.CommandParser;
+import io.jangada.cli.pairs.PairText;
 import io.jangada.cli.text.CommandConsole;
+import io.jangada.cli.text.LineBuffer;
 import io.jangada.client.KeyValue;
 
 import org.junit.jupiter.api.Test;
 
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
+import java.util.List;
 
 /** Tests which fields the JSON lines of {@code revert} have. */
-final class JsonRevertPrinterTest {
+final class RevertPrinterTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 
     @Test
     void keepsEmptyValuesAndOmitsAbsentLeases() {
         var out = new ByteArrayOutputStream();
-        var printer =
-                new JsonRevertPrinter(new CommandConsole(InputStream.nullInputStream(), out, out));
+        var lines = new LineBuffer(new CommandConsole(InputStream.nullInputStream(), out, out));
+        var flags = CommandParser.parse(List.of("revert", "--all-keys", "--to-revision=1"));
+        var printer = new RevertPrinter(lines, RevertOptions.of(flags), new PairText(false), true);
         KeyWrite leased = new KeyWrite(KEY, 2, KEY, 7);
 
         printer.change(null, new KeyWrite(KEY, 0, ByteString.EMPTY, 0), 9);
@@ -30,7 +35,7 @@ final class JsonRevertPrinterTest {
         printer.change(new KeyValue(KEY, KEY, 2, 2, 1, 0), new KeyWrite(KEY, 2, null, 0), 0);
         printer.skipped(leased, RevertPrinter.SkipReason.LEASE_GONE);
         printer.detached(leased);
-        printer.flush();
+        lines.flush();
 
         assertThat(out.toString(UTF_8))
                 .isEqualTo(
