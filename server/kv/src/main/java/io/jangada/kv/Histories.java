@@ -201,16 +201,12 @@ public record Histories(List<History> all) {
             return this;
         }
         long id = (31 * old.id() + salt) | 1;
-        return new Histories(all.subList(0, all.size() - 1))
-                .with(
-                        new History(
-                                id,
-                                old.parentId(),
-                                id,
-                                old.forkRevision(),
-                                old.firstRevision(),
-                                History.Cause.IMPORTED,
-                                old.timeMillis()));
+        long from = old.forkRevision();
+        long to = old.firstRevision();
+        var sibling =
+                new History(
+                        id, old.parentId(), id, from, to, History.Cause.IMPORTED, old.timeMillis());
+        return new Histories(all.subList(0, all.size() - 1)).with(sibling);
     }
 
     /** Whether {@link #continuedInEtcd} has made the current history, whose token is its ID. */

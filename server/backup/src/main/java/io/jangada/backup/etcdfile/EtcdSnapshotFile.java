@@ -86,6 +86,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
         }
         try {
             this.sha256 = await(hashing);
+            checkUnchanged(file, reader);
         } catch (IOException | RuntimeException failed) {
             contents.close();
             throw failed;
@@ -116,28 +117,14 @@ public final class EtcdSnapshotFile implements RestoreSource {
             LongConsumer onProgress)
             throws IOException {
         try (BboltReader reader = BboltReader.open(file)) {
-            EtcdSnapshotFile snapshot;
             try {
-                snapshot =
-                        new EtcdSnapshotFile(
-                                file,
-                                reader,
-                                hashCheck,
-                                temporaryDirectory,
-                                sortMemoryBytes,
-                                onProgress);
+                return new EtcdSnapshotFile(
+                        file, reader, hashCheck, temporaryDirectory, sortMemoryBytes, onProgress);
             } catch (DamagedFileException damaged) {
                 checkUnchanged(file, reader); // Pages that etcd is rewriting look damaged.
                 throw damaged;
             } catch (UncheckedIOException unsorted) {
                 throw new IOException(ExceptionMessages.describe(unsorted), unsorted);
-            }
-            try {
-                checkUnchanged(file, reader);
-                return snapshot;
-            } catch (IOException changed) {
-                snapshot.close();
-                throw changed;
             }
         }
     }

@@ -75,13 +75,8 @@ public final class EtcdSnapshotWriter {
                                         EtcdSchema.META_BUCKET,
                                         compaction(store.compactRevision()))));
         if (store.header().histories().current() != null) {
-            buckets.add(
-                    bucket(
-                            EtcdSchema.JANGADA_BUCKET,
-                            List.of(
-                                    entry(
-                                            EtcdSchema.HISTORIES,
-                                            store.header().histories().encode()))));
+            Entry histories = entry(EtcdSchema.HISTORIES, store.header().histories().encode());
+            buckets.add(bucket(EtcdSchema.JANGADA_BUCKET, List.of(histories)));
             buckets.sort(Comparator.comparing(Bucket::name));
         }
         return new BboltWriter(buckets, onRecord);

@@ -75,10 +75,8 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
     public void fence() {
         var request = StandbyFenceRequest.newBuilder().setAction(StandbyFenceRequest.Action.RAISE);
         // The successor is no valid endpoint, so that a forced promotion connects to nothing.
-        new UnaryCaller(client)
-                .call(
-                        StandbyGrpc.getFenceMethod(),
-                        request.setId(FENCE_ID).setSuccessor("(etcd)").build());
+        request.setId(FENCE_ID).setSuccessor("(etcd)");
+        new UnaryCaller(client).call(StandbyGrpc.getFenceMethod(), request.build());
         console.out(
                 "The cluster is fenced; to undo that, run \"jangada standby promote --force\"\n");
     }

@@ -1,6 +1,7 @@
 package io.jangada.cli.tool;
 
 import io.jangada.api.internal.ProgressLine;
+import io.jangada.backup.BackupFormat;
 import io.jangada.backup.archive.restore.Downloads;
 import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.backup.archive.restore.TimelineReport;
@@ -172,14 +173,15 @@ final class BackupCommand {
 
     private void export(Path file) throws StartupException, IOException {
         RestorePoint point = new RestorePointOptions(arguments).point();
-        String format = arguments.text("--backup-format", "jangada");
-        if (!format.matches("etcd|jangada")) {
-            throw new StartupException("--backup-format must be etcd or jangada, was " + format);
+        String name = arguments.text("--backup-format", "jangada");
+        BackupFormat format = BackupFormat.named(name);
+        if (format == null) {
+            throw new StartupException("--backup-format must be etcd or jangada, was " + name);
         }
         Path folder = BackupRestorer.nearestExisting(file.toAbsolutePath().resolveSibling("."));
         try (BackupLocation location = open();
                 ScratchDirectory scratch = ScratchDirectory.in(folder)) {
-            location.export(point, scratch, file, format.equals("etcd"));
+            location.export(point, scratch, file, format);
         }
     }
 }

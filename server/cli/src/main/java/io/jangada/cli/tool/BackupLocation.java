@@ -1,8 +1,9 @@
 package io.jangada.cli.tool;
 
+import io.grpc.StatusRuntimeException;
 import io.jangada.api.internal.ProgressLine;
-import io.jangada.backup.HashingStream;
-import io.jangada.backup.StoreBackupHeader;
+import io.jangada.backup.BackupFormat;
+import io.jangada.backup.BackupStream;
 import io.jangada.backup.archive.BackupTargets;
 import io.jangada.backup.archive.restore.Downloads;
 import io.jangada.backup.archive.restore.Replay;
@@ -11,7 +12,6 @@ import io.jangada.backup.archive.restore.TimelineReport;
 import io.jangada.backup.archive.targets.BackupKeys;
 import io.jangada.backup.archive.targets.BackupTarget;
 import io.jangada.backup.archive.timeline.Timeline;
-import io.jangada.backup.etcdfile.EtcdSnapshotWriter;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.embedded.internal.backup.BackupWriter;
@@ -20,7 +20,7 @@ import io.jangada.raft.Bytes;
 import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ScratchDirectory;
-import io.jangada.server.etcd.state.ReportedVersions;
+import io.jangada.server.etcd.maintenance.BackupEncoder;
 import io.jangada.standby.backup.StandbyReplayer;
 import io.jangada.transport.internal.text.ExceptionMessages;
 
@@ -135,7 +135,10 @@ final class BackupLocation implements AutoCloseable {
             try (StoreImage _ = result.snapshot()) {
                 action.run(timeline, result);
             }
-        } catch (IOException | UncheckedIOException | EngineException failed) {
+        } catch (IOException
+                | UncheckedIOException
+                | EngineException
+                | StatusRuntimeException failed) {
             var refusal = new StartupException(ExceptionMessages.describe(failed));
             refusal.initCause(failed);
             throw refusal;
@@ -153,54 +156,30 @@ final class BackupLocation implements AutoCloseable {
         System.err.println("jangada: warning: " + warning);
     }
 
-    /** Writes the store of {@code point} as a backup file, and says which moment that is. */
-    void export(RestorePoint point, ScratchDirectory scratch, Path file, boolean forEtcd)
+    /**
+     * Writes the store of {@code point} as a backup file, and says which moment that is. The file
+     * has no log index, which would depend on the full backup that the replay began with. Equal
+     * stores thus give equal files, from which a restore derives equal IDs.
+     */
+    void export(RestorePoint point, ScratchDirectory scratch, Path file, BackupFormat format)
             throws StartupException {
         replay(
                 point,
                 scratch,
                 (timeline, store) -> {
-                    if (forEtcd) {
-                        BackupWriter.replace(file, (_, out) -> writeForEtcd(store.snapshot(), out));
-                    } else {
-                        BackupWriter.write(
-                                header(timeline, store), store.snapshot().reopen(), file);
-                    }
+                    var encoder =
+                            new BackupEncoder(timeline.clusterId(), 0, () -> false, Long.MAX_VALUE);
+                    var backup = encoder.encode(format, 0, store.snapshot(), () -> {});
+                    BackupWriter.replace(file, (_, out) -> copy(backup.streams().get(), out));
                     System.out.println("Replayed " + timeline + " up to " + store.moment());
                 });
     }
 
-    private static long writeForEtcd(StoreImage store, OutputStream out) throws IOException {
-        if (!EtcdSnapshotWriter.canHold(store.auth())) {
-            throw new IOException("the name of a user or role is too long for etcd's format");
-        }
-        var database = EtcdSnapshotWriter.database(store.contents(), store.auth(), 0, () -> {});
-        var blobs = new HashingStream(database.iterator(), database.bytes());
+    private static OutputStream copy(BackupStream blobs, OutputStream out) throws IOException {
         for (Bytes blob = blobs.next(); blob != null; blob = blobs.next()) {
             out.write(blob.toArray());
         }
-        return database.bytes();
-    }
-
-    /**
-     * The header has no log index, which would depend on the full backup that the replay began
-     * with. Equal stores thus give equal files, from which a restore derives equal IDs.
-     */
-    private static StoreBackupHeader header(Timeline timeline, Replay.Result store) {
-        StoreImage measured = store.snapshot().reopenForMeasuring();
-        long bytes = 0;
-        for (Bytes piece = measured.next(); piece != null; piece = measured.next()) {
-            bytes += piece.size();
-        }
-        return new StoreBackupHeader(
-                timeline.clusterId(),
-                measured.revision(),
-                measured.compactRevision(),
-                measured.keys(),
-                bytes,
-                0,
-                ReportedVersions.STORAGE,
-                store.clusterVersion());
+        return out;
     }
 
     @Override

@@ -284,11 +284,10 @@ final class CopyReader {
                         long clusterId =
                                 backup instanceof BackupFile own ? own.header().clusterId() : 0;
                         // Several etcds may have continued one backup, each in its own way.
-                        Histories histories =
-                                backup instanceof EtcdSnapshotFile etcd && etcd.isFromEtcd()
-                                        ? backup.histories()
-                                                .continuedInEtcd(backup.sha256().hashCode())
-                                        : backup.histories();
+                        Histories histories = backup.histories();
+                        if (backup instanceof EtcdSnapshotFile etcd && etcd.isFromEtcd()) {
+                            histories = histories.continuedInEtcd(backup.sha256().hashCode());
+                        }
                         found.add(
                                 new Copy(
                                         name,

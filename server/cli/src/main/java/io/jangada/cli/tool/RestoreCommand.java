@@ -1,7 +1,11 @@
 package io.jangada.cli.tool;
 
+import com.google.common.primitives.Ints;
+import com.google.common.primitives.Longs;
+
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.backup.BackupFile;
+import io.jangada.backup.BackupFormat;
 import io.jangada.backup.RestoreSource;
 import io.jangada.backup.archive.restore.RestorePoint;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile;
@@ -53,13 +57,11 @@ final class RestoreCommand {
     }
 
     private static int parseClusterVersion(@Nullable String text) throws StartupException {
-        int version = -1;
-        try {
-            version = text == null ? ClusterVersion.LATEST : Integer.parseInt(text);
-        } catch (NumberFormatException _) {
-            // Reported below.
-        }
-        if (version < ClusterVersion.MINIMUM || version > ClusterVersion.LATEST) {
+        Integer version =
+                text == null ? Integer.valueOf(ClusterVersion.LATEST) : Ints.tryParse(text);
+        if (version == null
+                || version < ClusterVersion.MINIMUM
+                || version > ClusterVersion.LATEST) {
             throw new StartupException(
                     "--max-cluster-version must be from %d to %d, was %s; to restore at a lower version, use the release that is to run the cluster"
                             .formatted(ClusterVersion.MINIMUM, ClusterVersion.LATEST, text));
@@ -128,7 +130,7 @@ final class RestoreCommand {
         try (BackupLocation backup = new BackupLocation(location, keys.read());
                 ScratchDirectory scratch = createScratch(directory)) {
             Path file = scratch.resolve("continuous-backup.db");
-            backup.export(point, scratch, file, /* forEtcd= */ false);
+            backup.export(point, scratch, file, BackupFormat.JANGADA);
             restore.run(file);
         } catch (IOException failed) {
             throw new StartupException("cannot create data directory " + directory, failed);
@@ -226,13 +228,8 @@ final class RestoreCommand {
 
     private long parseRevisionBump() throws StartupException {
         String bumpRevision = arguments.text("--bump-revision", "0");
-        long revisionBump = -1;
-        try {
-            revisionBump = Long.parseLong(bumpRevision);
-        } catch (NumberFormatException notANumber) {
-            // Reported below.
-        }
-        if (revisionBump < 0) {
+        Long revisionBump = Longs.tryParse(bumpRevision);
+        if (revisionBump == null || revisionBump < 0) {
             throw new StartupException(
                     "--bump-revision must be a non-negative integer, was \"" + bumpRevision + "\"");
         }

@@ -12,7 +12,6 @@ import io.jangada.backup.etcdfile.EtcdSnapshotFile;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.node.Image;
 import io.jangada.raft.Bytes;
-import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +20,6 @@ import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,7 +29,7 @@ final class SnapshotDownload implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SnapshotDownload.class.getName());
 
     /** A member measures its store before the first response. */
-    private static final Duration SILENCE_MAX = Duration.ofMinutes(5);
+    private static final long SILENCE_MINUTES_MAX = 5;
 
     /** The space that a download leaves to the log and the store. */
     static final long RESERVE_BYTES = 256 << 20;
@@ -61,19 +59,14 @@ final class SnapshotDownload implements AutoCloseable {
                 channel.stream(
                         MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance());
         try (OutputStream out = Files.newOutputStream(file)) {
-            SnapshotResponse response = read(call);
+            SnapshotResponse response = call.read(SILENCE_MINUTES_MAX, TimeUnit.MINUTES);
             requireRoomFor(response == null ? 0 : response.getRemainingBytes());
-            for (; response != null; response = read(call)) {
+            for (; response != null; response = call.read(SILENCE_MINUTES_MAX, TimeUnit.MINUTES)) {
                 response.getBlob().writeTo(out);
             }
         } finally {
             call.cancel("the download has ended", null);
         }
-    }
-
-    private static @Nullable SnapshotResponse read(BlockingClientCall<?, SnapshotResponse> call)
-            throws StatusException, InterruptedException, TimeoutException {
-        return call.read(SILENCE_MAX.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void requireRoomFor(long bytes) throws IOException {
@@ -117,20 +110,13 @@ final class SnapshotDownload implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        if (image != null) {
-            image.close();
-        }
-        if (contents != null) {
-            contents.close();
-        }
-        try {
+        try (var _ = contents;
+                var _ = image) {
             if (file != null) {
                 Files.deleteIfExists(file);
             }
         } catch (IOException kept) {
-            LOG.log(
-                    Level.WARNING,
-                    "cannot delete " + file + ": " + ExceptionMessages.describe(kept));
+            LOG.log(Level.WARNING, "cannot delete " + file, kept);
         }
     }
 }

@@ -12,7 +12,7 @@ import io.jangada.standby.state.SourceMark;
 
 import org.jspecify.annotations.Nullable;
 
-import java.util.stream.LongStream;
+import java.util.LongSummaryStatistics;
 
 /**
  * Proves that a snapshot continues the standby's history, before it may replace the store. Every
@@ -21,7 +21,7 @@ import java.util.stream.LongStream;
  * the standby's keys can have ended with their leases.
  */
 final class CopyCheck implements StoreSnapshotReader.Sink {
-    /** The IDs of etcd's leases count up from the start of its process, in these milliseconds. */
+    /** Above its last byte, the ID of a lease counts up from the time at which etcd started. */
     private static final long START_MILLIS_MASK = (1L << 40) - 1;
 
     private final SessionLink link;
@@ -37,14 +37,14 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
     private @Nullable KeyValue closest;
 
     private long sharedKeys;
-    private long leases;
-    private long leasesOfNewProcess;
+    private final LongSummaryStatistics leaseStarts = new LongSummaryStatistics();
 
     CopyCheck(SessionLink link, SourceMark now) {
         this.link = link;
         this.revision = link.store().revision();
         SourceMark known = link.state().mark();
-        this.seenMillis = Math.max(known.syncedMillis(), link.state().auth().readMillis());
+        long millis = Math.max(known.syncedMillis(), link.state().auth().readMillis());
+        this.seenMillis = millis & START_MILLIS_MASK;
         this.isSameTerm = now.term() == known.term();
     }
 
@@ -65,9 +65,7 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
 
     @Override
     public void lease(Lease lease) {
-        leases++;
-        boolean isNew = ((lease.id() >> 8) & START_MILLIS_MASK) > (seenMillis & START_MILLIS_MASK);
-        leasesOfNewProcess += isNew ? 1 : 0;
+        leaseStarts.accept((lease.id() >> 8) & START_MILLIS_MASK);
     }
 
     @Override
@@ -112,14 +110,12 @@ final class CopyCheck implements StoreSnapshotReader.Sink {
     }
 
     private boolean needsNoSharedKey(Store store) {
-        if (store.keys() == 0
-                || (store.histories().current() != null && !store.histories().endsInEtcd())) {
+        if (store.histories().current() != null && !store.histories().endsInEtcd()) {
             return true;
         }
-        // A restart raises the term, unless it is a wipe's.
-        boolean wasWiped = isSameTerm && leases > 0 && leasesOfNewProcess == leases;
-        LongStream leasedKeys =
-                store.leases().stream().mapToLong(lease -> store.leasedKeys(lease.id()).size());
-        return !wasWiped && leasedKeys.sum() == store.keys();
+        // A restart raises the term, so a new process in the same term has lost its log.
+        boolean isNewProcess = leaseStarts.getCount() > 0 && leaseStarts.getMin() > seenMillis;
+        long leased = store.leases().stream().mapToLong(l -> store.leasedKeys(l.id()).size()).sum();
+        return store.keys() == 0 || (leased == store.keys() && !(isNewProcess && isSameTerm));
     }
 }

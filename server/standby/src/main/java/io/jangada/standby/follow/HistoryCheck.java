@@ -34,16 +34,15 @@ final class HistoryCheck {
     /** Fails as {@code COMPACTED} if the source no longer has that revision. */
     CompletableFuture<Void> run() {
         long keys = link.store().keys();
-        CompletableFuture<Void> checked =
-                link.ask(source -> source.count(KeyRange.ALL, revision))
-                        .thenAccept(count -> {
-                            if (count != keys) {
-                                throw mismatch(
-                                        "at revision %d the source has %d keys, and the standby %d"
-                                                .formatted(revision, count, keys));
-                            }
-                        });
-        return checked.thenCompose(_ -> compareLastChanges());
+        return link.ask(source -> source.count(KeyRange.ALL, revision))
+                .thenCompose(count -> {
+                    if (count != keys) {
+                        throw mismatch(
+                                "at revision %d the source has %d keys, and the standby %d"
+                                        .formatted(revision, count, keys));
+                    }
+                    return compareLastChanges();
+                });
     }
 
     /** Unlike the count, this takes no longer in a large store. */

@@ -69,10 +69,8 @@ final class MetadataSync {
     private CompletableFuture<Void> syncCompaction() {
         return CompactionProbe.compactRevision(link, link.store().compactRevision())
                 .thenCompose(compacted -> {
-                    long revision =
-                            Math.min(
-                                    link.store().histories().ceiling(compacted),
-                                    link.store().revision());
+                    long kept = link.store().histories().ceiling(compacted);
+                    long revision = Math.min(kept, link.store().revision());
                     return revision > link.store().compactRevision()
                             ? link.propose(new StandbyCommand.CompactTo(revision))
                             : Scope.done();

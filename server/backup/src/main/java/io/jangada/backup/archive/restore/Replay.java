@@ -13,7 +13,6 @@ import io.jangada.backup.archive.timeline.HashFile;
 import io.jangada.backup.archive.timeline.Moment;
 import io.jangada.backup.archive.timeline.Timeline;
 import io.jangada.database.DurableDatabase;
-import io.jangada.database.ForkRequest;
 import io.jangada.database.StoreImage;
 import io.jangada.database.internal.codec.MalformedCommand;
 import io.jangada.node.DurableStateMachine.Position;
@@ -45,10 +44,9 @@ public final class Replay {
     /**
      * The rebuilt store, which the caller closes before the database.
      *
-     * @param clusterVersion the lowest at which a cluster can start with it
      * @param hashes how many recorded hashes the store has matched
      */
-    public record Result(Moment moment, StoreImage snapshot, int clusterVersion, int hashes) {}
+    public record Result(Moment moment, StoreImage snapshot, int hashes) {}
 
     /** Repeats recorded commands on the database of the replay. */
     public interface Applier {
@@ -68,7 +66,6 @@ public final class Replay {
     private final Consumer<String> warnings;
     private Moment start = new Moment(0, 0, 0);
     private Moment reached = start;
-    private int clusterVersion;
     private long uncommittedBytes;
     private final Deque<HashFile> hashes = new ArrayDeque<>();
     private int matchedHashes;
@@ -125,10 +122,7 @@ public final class Replay {
                             .formatted(hashes.getLast().moment()));
         }
         commit();
-        if (database.store().histories().current() != null) {
-            clusterVersion = Math.max(clusterVersion, ForkRequest.CLUSTER_VERSION);
-        }
-        return new Result(reached, database.snapshot(), clusterVersion, matchedHashes);
+        return new Result(reached, database.snapshot(), matchedHashes);
     }
 
     private boolean canStartFrom(FullBackup full) {
@@ -163,7 +157,6 @@ public final class Replay {
     }
 
     private void load(BackupFile backup, LongConsumer progress) throws IOException {
-        clusterVersion = backup.clusterVersion();
         Loader restorer = database.restorer();
         try (Image snapshot = backup.openSnapshot(progress)) {
             for (Bytes piece = snapshot.next(); piece != null; piece = snapshot.next()) {
