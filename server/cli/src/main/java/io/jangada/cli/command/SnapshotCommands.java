@@ -1,5 +1,8 @@
 package io.jangada.cli.command;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+
 import io.jangada.api.internal.ByteSize;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.api.jangadapb.StandbyFenceRequest;
@@ -27,8 +30,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 
@@ -169,10 +170,10 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
             if (bytes % BLOCK_BYTES != CHECKSUM_BYTES) {
                 throw new CommandException("sha256 checksum not found [bytes: " + bytes + "]");
             }
-            MessageDigest digest = sha256();
+            Hasher digest = Hashing.sha256().newHasher();
             byte[] piece = new byte[BUFFER_BYTES];
             for (long left = bytes - CHECKSUM_BYTES; left > 0; left -= BUFFER_BYTES) {
-                digest.update(
+                digest.putBytes(
                         piece, 0, in.readNBytes(piece, 0, (int) Math.min(left, BUFFER_BYTES)));
                 showProgress(progress, "checked", bytes - CHECKSUM_BYTES - left, left);
             }
@@ -180,18 +181,10 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
             if (sum.length < CHECKSUM_BYTES) {
                 throw new IOException("the file was truncated while it was being verified");
             }
-            if (!Arrays.equals(sum, digest.digest())) {
+            if (!Arrays.equals(sum, digest.hash().asBytes())) {
                 throw new CommandException(
                         "the downloaded snapshot does not match its sha256 checksum; try again");
             }
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
         }
     }
 

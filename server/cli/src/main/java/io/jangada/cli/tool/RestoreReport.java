@@ -15,10 +15,9 @@ record RestoreReport(ServerRestore restore) {
 
     /** Lines on what was restored besides the keys. */
     List<String> details() {
-        if (restore.backup() instanceof EtcdSnapshotFile etcd) {
-            return List.of(summary(etcd.state()));
-        }
-        return List.of();
+        return restore.backup() instanceof EtcdSnapshotFile etcd
+                ? List.of(summary(etcd.state()))
+                : List.of();
     }
 
     private String summary(EncodedImage.State state) {

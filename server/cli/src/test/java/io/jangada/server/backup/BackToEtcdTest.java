@@ -124,6 +124,8 @@ final class BackToEtcdTest {
                     Client client = second.client().build()) {
                 assertThat(client.get(Operation.Get.of(Range.key("k")).atRevision(2)).count())
                         .isOne();
+                run(second, "standby", "rejoin", etcd.endpoint(), "--save=" + folder);
+                awaitRevision(second, last + 1);
                 SampleData.compact(etcd.channel(), last - 100); // The promotion has skipped it.
                 run(second, "standby", "promote");
                 assertThat(second.replica().store().compactRevision()).isEqualTo(last - 1);
@@ -138,11 +140,15 @@ final class BackToEtcdTest {
 
     private TestMember follow(String directory, RealEtcd source, long revision) throws Exception {
         TestMember member = start(directory, "--follow=" + source.endpoint());
+        awaitRevision(member, revision);
+        return member;
+    }
+
+    private static void awaitRevision(TestMember member, long revision) {
         Await.until(() -> {
             StandbyStatus status = member.replica().standby().follower().status();
             return status.state() == StandbyStatus.State.FOLLOWING && status.revision() == revision;
         });
-        return member;
     }
 
     private static void run(TestMember member, String... words) {

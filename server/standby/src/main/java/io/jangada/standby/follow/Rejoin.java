@@ -101,6 +101,7 @@ final class Rejoin {
             throw StandbyException.refused("it is no longer fenced by that promotion");
         }
         if (!request.force()
+                && !own.endsInEtcd()
                 && lastForkMillis(own.beyond(target.histories()))
                         > lastForkMillis(target.histories().beyond(own))) {
             throw StandbyException.refused(
