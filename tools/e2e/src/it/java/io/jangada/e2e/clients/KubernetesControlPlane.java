@@ -27,7 +27,7 @@ public final class KubernetesControlPlane implements AutoCloseable {
     private static final String SCRIPT = "\"$@\" & cat >/dev/null; kill -KILL $!; wait";
 
     /** The API server takes minutes to start on a loaded machine. */
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
+    static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     /** Those that the tests rely on. Each further one watches and caches its resources. */
     private static final String CONTROLLERS =
@@ -102,10 +102,15 @@ public final class KubernetesControlPlane implements AutoCloseable {
     }
 
     private void run(String... command) {
+        programs.add(launch(folder.resolve(command[0] + ".log"), List.of(command)));
+    }
+
+    /** Starts a program of the control plane, which ends when its input is closed. */
+    static TestProcess launch(Path log, List<String> command) {
         // These programs allocate much while they start, so let them collect garbage less often.
         List<String> all = new ArrayList<>(List.of("env", "GOGC=300", "sh", "-c", SCRIPT, "sh"));
-        all.addAll(List.of(command));
-        programs.add(TestProcess.start(folder.resolve(command[0] + ".log"), all));
+        all.addAll(command);
+        return TestProcess.start(log, all);
     }
 
     /** Runs kubectl. */

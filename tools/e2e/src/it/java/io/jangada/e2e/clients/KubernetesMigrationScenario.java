@@ -15,7 +15,6 @@ import io.jangada.testing.tls.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /** What a Kubernetes API server does before and after its store has moved from etcd to Jangada. */
@@ -81,21 +80,19 @@ final class KubernetesMigrationScenario {
                 Files.createDirectory(folder.resolve(name)), certificates);
     }
 
-    TestProcess startEtcd(String endpoint, String... flags) {
+    TestProcess startEtcd(String endpoint) {
         String peer = "http://127.0.0.1:" + FreePorts.free(1).getFirst();
         List<String> command =
-                new ArrayList<>(
-                        List.of(
-                                "etcd",
-                                "--data-dir=" + folder.resolve("etcd"),
-                                "--listen-client-urls=https://" + endpoint,
-                                "--advertise-client-urls=https://" + endpoint,
-                                "--listen-peer-urls=" + peer,
-                                "--initial-advertise-peer-urls=" + peer,
-                                "--initial-cluster=default=" + peer,
-                                "--cert-file=" + certificates.file("db.crt"),
-                                "--key-file=" + certificates.file("db.key")));
-        command.addAll(List.of(flags));
+                List.of(
+                        "etcd",
+                        "--data-dir=" + folder.resolve("etcd"),
+                        "--listen-client-urls=https://" + endpoint,
+                        "--advertise-client-urls=https://" + endpoint,
+                        "--listen-peer-urls=" + peer,
+                        "--initial-advertise-peer-urls=" + peer,
+                        "--initial-cluster=default=" + peer,
+                        "--cert-file=" + certificates.file("db.crt"),
+                        "--key-file=" + certificates.file("db.key"));
         return TestProcess.start(folder.resolve("etcd.log"), command);
     }
 

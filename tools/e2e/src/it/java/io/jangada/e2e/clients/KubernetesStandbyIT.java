@@ -2,15 +2,11 @@ package io.jangada.e2e.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.jangada.client.Client;
+import io.jangada.e2e.manual.ManualPage;
+import io.jangada.e2e.manual.ManualPage.Step;
 import io.jangada.e2e.support.DiskTempDirFactory;
-import io.jangada.e2e.support.EndToEndCluster;
 import io.jangada.e2e.support.TestProcess;
-import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.testing.Await;
-import io.jangada.testing.FreePorts;
-import io.jangada.testing.Tools;
-import io.jangada.testing.tls.TestCertificates;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,148 +14,121 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Moves a running Kubernetes API server from etcd to a standby, and then to a second one. It lists
- * all three from its start, logs in by its certificate, and takes writes throughout.
+ * Runs the migration of docs/start/kubeadm.md under two API servers and a controller manager, with
+ * steady writes and an open watch.
  */
 @Tag("long")
 final class KubernetesStandbyIT {
-    private static final String CONFIG_MAPS = "/api/v1/namespaces/default/configmaps";
+    private static final Pattern PROBE =
+            Pattern.compile("httpGet: \\{host: (.*), port: (.*), path: (.*)}");
+    private static final String STORE_ERRORS = "etcd_request_errors_total";
+    private static final String CACHE_LISTS = "apiserver_watch_cache_initializations_total";
 
     @TempDir(factory = DiskTempDirFactory.class)
     private Path folder;
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void writesAndWatchesGoOnAcrossAPromotionAndASwitchover() throws IOException {
-        Tools.require("etcd");
-        Tools.assume("kube-apiserver");
-        Tools.assume("kubectl");
-        TestCertificates certificates = new TestCertificates(folder).member("db").client("root");
-        certificates.trust("ca.crt");
-        var scenario = new KubernetesMigrationScenario(folder, certificates);
-        String source = "127.0.0.1:" + FreePorts.free(1).getFirst();
-        EndToEndCluster first = standbyOf(source, certificates, scenario);
-        EndToEndCluster second = standbyOf(first.endpoint(0), certificates, scenario);
-        try (TestProcess etcd =
-                        scenario.startEtcd(
-                                source,
-                                "--client-cert-auth",
-                                "--trusted-ca-file=" + certificates.file("ca.crt"));
-                var kubernetes = new KubernetesControlPlane(folder, certificates)) {
-            etcd.awaitLine("ready to serve client requests");
-            enableAuth(scenario.rootClient().endpoints(List.of(source)));
-            first.launchAll();
-            StandbyOperator operator = operatorOf(first, certificates);
-            operator.awaitFollowing();
-            // gRPC backs off from an endpoint that is down, and would find this one too late.
-            second.launchAll();
-            operatorOf(second, certificates).awaitFollowing();
-            kubernetes.startApiServer(
-                    List.of(source, first.endpoint(0), second.endpoint(0)), "--watch-cache=true");
-            try (TestProcess watch =
-                            kubernetes.startKubectl(
-                                    "watch.log", "get", "--raw=" + CONFIG_MAPS + "?watch=true");
-                    Writer writer = new Writer(kubernetes)) {
-                writer.awaitWrites();
-                operator.verify();
-                assertThat(writer.failures).isEmpty();
-
-                operator.promote();
-                // A fenced etcd fails the writes that reach it, and its watches stay silent.
-                etcd.handle().destroyForcibly();
-                etcd.awaitExit();
-                writer.awaitWrites();
-                writer.failures.clear();
-
-                operator = operatorOf(second, certificates);
-                operator.awaitFollowing();
-                operator.switchOver();
-                writer.awaitWrites();
-                assertThat(writer.failures).isEmpty();
-
-                List<String> names = List.copyOf(writer.acknowledged);
-                assertThat(kubernetes.kubectlOk("get", "--raw=" + CONFIG_MAPS)).contains(names);
-                Await.until("the last event", () -> watch.log().contains(names.getLast()));
-                assertThat(watch.log()).containsSubsequence(names);
-            }
-        } catch (AssertionError | RuntimeException failed) {
-            first.showLogs();
-            second.showLogs();
-            throw failed;
-        } finally {
-            second.shutDown();
-            first.shutDown();
-        }
-    }
-
-    /** Creates one config map after another. */
-    private static final class Writer implements AutoCloseable {
-        /** Each name has its quotes, as in JSON. */
-        final List<String> acknowledged = new CopyOnWriteArrayList<>();
-
-        final List<String> failures = new CopyOnWriteArrayList<>();
-        private final CompletableFuture<Void> loop;
-        private volatile boolean isClosed;
-
-        Writer(KubernetesControlPlane kubernetes) {
-            loop = CompletableFuture.runAsync(() -> write(kubernetes), Thread.ofPlatform()::start);
-        }
-
-        private void write(KubernetesControlPlane kubernetes) {
-            for (int i = 0; !isClosed; i++) {
-                ExitResult result = kubernetes.kubectl("create", "configmap", "map-" + i);
-                if (result.status() == 0) {
-                    acknowledged.add("\"map-" + i + "\"");
-                } else {
-                    failures.add(result.out());
-                }
+    void noRequestFailsAndNoWatchListsAgain() throws IOException {
+        try (KubeadmNode node = new KubeadmNode(folder)) {
+            try {
+                migrate(node, node.page);
+            } catch (AssertionError | RuntimeException failed) {
+                failed.addSuppressed(new AssertionError("the logs end with:\n" + node.logTails()));
+                throw failed;
             }
         }
+    }
 
-        void awaitWrites() {
-            int count = acknowledged.size() + 5;
-            Await.until("five more writes", () -> acknowledged.size() >= count);
+    private static void migrate(KubeadmNode node, ManualPage page) throws IOException {
+        TestProcess etcd = node.startEtcd();
+        ApiServer onEtcd = node.startApiServer();
+        try (KubernetesLoad load = new KubernetesLoad(onEtcd)) {
+            node.startStandby();
+
+            // One API server has moved, and serves beside the one that has not.
+            page.steps("Move the API servers").forEach(page::run);
+            ApiServer a = node.startApiServer();
+            TestProcess controllers = node.startControllerManager(a);
+            load.use(a, onEtcd);
+            load.failOver(onEtcd, a);
+            ApiServer b = node.startApiServer();
+            load.use(a, b);
+            assertControllersWork(b, "forwarded");
+            List<String> lists = samples(CACHE_LISTS, a, b);
+            List<String> errors = samples(STORE_ERRORS, a, b);
+
+            List<Step> promotion = page.steps("Promote");
+            page.run(promotion.get(0));
+            load.awaitProgress();
+            page.run(promotion.get(1));
+            KubeadmNode.stop(etcd);
+            load.awaitProgress();
+            assertControllersWork(b, "promoted");
+
+            load.assertWatchSawEveryWrite();
+            assertThat(samples(STORE_ERRORS, a, b)).isEqualTo(errors);
+            assertThat(samples(CACHE_LISTS, a, b)).isNotEmpty().isEqualTo(lists);
+            assertEachWatchListedOnce(controllers);
+            assertPodIsValid(Files.readString(node.manifest("jangada")), a);
         }
-
-        @Override
-        public void close() {
-            isClosed = true;
-            loop.join();
-        }
     }
 
-    private static EndToEndCluster standbyOf(
-            String source, TestCertificates certificates, KubernetesMigrationScenario scenario) {
-        List<String> flags = new ArrayList<>(certificates.secureFlags("db"));
-        flags.add("--follow=https://" + source);
-        flags.add("--follow-cacert=" + certificates.file("ca.crt"));
-        flags.add("--follow-cert=" + certificates.file("root.crt"));
-        flags.add("--follow-key=" + certificates.file("root.key"));
-        return EndToEndCluster.secureSingle(flags, scenario.rootClient());
+    /** A deployment gets its pod only if two controllers see their events, and can write. */
+    private static void assertControllersWork(ApiServer server, String name) {
+        // No pod is admitted without this account.
+        Await.sparingly(
+                "the service account",
+                () -> server.has("/api/v1/namespaces/default/serviceaccounts/default"));
+        server.create(
+                "/apis/apps/v1/namespaces/default/deployments",
+                """
+                metadata: {name: NAME}
+                spec:
+                  selector: {matchLabels: {app: NAME}}
+                  template:
+                    metadata: {labels: {app: NAME}}
+                    spec: {containers: [{name: web, image: web}]}
+                """
+                        .replace("NAME", name));
+        Await.sparingly(
+                "a pod of " + name,
+                () -> server.get("/api/v1/namespaces/default/pods").contains(name + "-"));
     }
 
-    private static StandbyOperator operatorOf(
-            EndToEndCluster standby, TestCertificates certificates) {
-        return new StandbyOperator(
-                "--endpoints=https://" + standby.endpoint(0),
-                "--cacert=" + certificates.file("ca.crt"),
-                "--cert=" + certificates.file("root.crt"),
-                "--key=" + certificates.file("root.key"));
+    private static List<String> samples(String metric, ApiServer... servers) {
+        return Stream.of(servers).flatMap(server -> server.metric(metric).stream()).toList();
     }
 
-    private static void enableAuth(Client.Builder root) {
-        try (Client client = root.build()) {
-            client.users().add("root", "secret");
-            client.users().grantRole("root", "root");
-            client.users().enable();
+    private static void assertEachWatchListedOnce(TestProcess controllers) {
+        List<String> log = controllers.log().lines().toList();
+        assertThat(log).noneMatch(line -> line.contains("leaderelection lost"));
+        assertThat(log.stream().filter(line -> line.contains("Listing and watching")))
+                .isNotEmpty()
+                .hasSameSizeAs(
+                        log.stream().filter(line -> line.contains("Starting reflector")).toList());
+    }
+
+    /** Kubernetes accepts every field of the pod, and the member passes its probes. */
+    private static void assertPodIsValid(String pod, ApiServer server) throws IOException {
+        server.create("/api/v1/namespaces/kube-system/pods?dryRun=All&fieldValidation=Strict", pod);
+        List<String> probes =
+                PROBE.matcher(pod)
+                        .results()
+                        .map(at -> "http://" + at.group(1) + ":" + at.group(2) + at.group(3))
+                        .toList();
+        assertThat(probes).hasSize(3);
+        for (String probe : probes) {
+            assertThat(URI.create(probe).toURL().openStream()).hasContent("ok");
         }
     }
 }

@@ -2,6 +2,8 @@ package io.jangada.e2e.clients;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import static java.util.Objects.requireNonNull;
+
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
 import io.jangada.testing.Await;
@@ -10,6 +12,7 @@ import io.jangada.testing.FreePorts;
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,10 +26,17 @@ import java.util.List;
  * with the first one. That ends when its input does, at the latest with this JVM.
  */
 final class PostgresNode implements AutoCloseable {
-    /** PostgreSQL refuses to run as root. */
+    /** PostgreSQL refuses to run as root. Each line of the input restarts Patroni alone. */
     private static final String SCRIPT =
-            "setpriv --reuid=postgres --regid=postgres --init-groups patroni patroni.yml &"
-                    + " cat >/dev/null";
+            """
+            [ "$PATRONI_ETCD3_HOSTS" ] || unset PATRONI_ETCD3_HOSTS
+            while :; do
+                setpriv --reuid=postgres --regid=postgres --init-groups patroni patroni.yml &
+                read -r line || exit 0
+                kill $! && wait $!
+                echo restarted
+            done
+            """;
 
     private final String name;
     private final Path folder;
@@ -38,7 +48,8 @@ final class PostgresNode implements AutoCloseable {
     /**
      * @param folder a directory that contains patroni.yml and that the user postgres can write to
      * @param programs the directory of PostgreSQL's programs
-     * @param endpoints the endpoints of the members that store the primary
+     * @param endpoints the endpoints of the members that store the primary; none for those in
+     *     patroni.yml
      */
     PostgresNode(String name, Path folder, Path programs, List<String> endpoints) {
         this.name = name;
@@ -74,6 +85,19 @@ final class PostgresNode implements AutoCloseable {
                                 "sh",
                                 "-c",
                                 SCRIPT));
+    }
+
+    /** Does what {@code systemctl restart patroni} does, and returns when the old one has ended. */
+    void restartPatroni() throws IOException {
+        int before = log().length();
+        OutputStream input = requireNonNull(initProcess).process.getOutputStream();
+        input.write('\n');
+        input.flush();
+        Await.until("Patroni ends", () -> log().indexOf("restarted\n", before) >= 0);
+    }
+
+    String log() {
+        return requireNonNull(initProcess).log();
     }
 
     /** SIGKILL to Patroni and all of PostgreSQL at one moment; waits until they are gone. */

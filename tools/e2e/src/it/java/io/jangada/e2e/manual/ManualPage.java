@@ -33,12 +33,12 @@ import java.util.regex.Pattern;
  * <p>Each command has its own shell. Of the shell's state, only the commands that start with {@code
  * export} carry over.
  */
-final class ManualPage implements AutoCloseable {
+public final class ManualPage implements AutoCloseable {
     private static final Pattern HERE_DOCUMENT = Pattern.compile("<<'?([A-Z]+)'?");
     private static final Pattern DEFAULT_PORT = Pattern.compile(":23(79|80)\\b");
 
     /** A command as the page shows it, and the heading under which it stands. */
-    record Step(String heading, String command, String output) {}
+    public record Step(String heading, String command, String output) {}
 
     private final Path folder;
     private final List<Step> steps;
@@ -52,7 +52,7 @@ final class ManualPage implements AutoCloseable {
      * @param page the path from the repository's root
      * @param folder the working directory of the commands
      */
-    ManualPage(String page, Path folder) throws IOException {
+    public ManualPage(String page, Path folder) throws IOException {
         this.folder = folder;
         steps = parse(Files.readString(Path.of("../..").resolve(page)));
         // Port 1 keeps a command that names no endpoint away from a cluster on the default port.
@@ -65,24 +65,24 @@ final class ManualPage implements AutoCloseable {
     }
 
     /** Returns the commands between this heading and the next one of any level. */
-    List<Step> steps(String heading) {
+    public List<Step> steps(String heading) {
         List<Step> found = steps.stream().filter(step -> step.heading().equals(heading)).toList();
         assertThat(found).as("commands under \"%s\"", heading).isNotEmpty();
         return found;
     }
 
     /** Replaces a port, a path or an ID of the page in later commands and their expected output. */
-    void replace(String onPage, String actual) {
+    public void replace(String onPage, String actual) {
         replacements.put(onPage, actual);
     }
 
     /** Sets a variable for the later commands. */
-    void export(String name, String value) {
+    public void export(String name, String value) {
         exports.append("export %s='%s'\n".formatted(name, value));
     }
 
     /** Runs a command that must succeed with the page's output, and returns its actual output. */
-    String run(Step step) {
+    public String run(Step step) {
         return run(step, 0);
     }
 
@@ -98,19 +98,19 @@ final class ManualPage implements AutoCloseable {
     }
 
     /** Repeats a command until it prints the page's output, or until the timeout. */
-    void repeat(Step step) {
+    public void repeat(Step step) {
         if (!Await.within(Await.TIMEOUT, Await.spaced(() -> prints(step, execute(step).out())))) {
             assertOutput(step, execute(step).out());
         }
     }
 
     /** Runs a command to its end without checking it. */
-    ExitResult execute(Step step) {
+    public ExitResult execute(Step step) {
         return TestProcess.run(folder, shell("", step));
     }
 
     /** Starts a single program as if in another terminal. {@link #close} kills it. */
-    TestProcess start(Step step) {
+    public TestProcess start(Step step) {
         try {
             Path log = Files.createTempFile(folder, "terminal", ".log");
             started.add(TestProcess.start(log, shell("exec ", step)));
@@ -153,8 +153,11 @@ final class ManualPage implements AutoCloseable {
         return List.of("bash", "-c", script, "bash", folder.toString(), launcherFolder);
     }
 
-    /** Replaces in one pass, and the longest text first, so that no result is replaced again. */
-    private String substitute(String text) {
+    /**
+     * Applies the replacements in one pass, and the longest text first, so that no result is
+     * replaced again.
+     */
+    public String substitute(String text) {
         if (replacements.isEmpty()) {
             return text;
         }

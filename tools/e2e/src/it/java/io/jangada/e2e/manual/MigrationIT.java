@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.jangada.e2e.manual.ManualPage.Step;
 import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.TestProcess;
-import io.jangada.testing.Await;
 import io.jangada.testing.EtcdProcess;
 import io.jangada.testing.FreePorts;
 
@@ -20,7 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Runs every command of docs/start/migration.md against a real etcd, on free ports. */
+/**
+ * Runs the commands of docs/start/migration.md against a real etcd, on free ports. PatroniStandbyIT
+ * runs those for Patroni.
+ */
 @Tag("long")
 final class MigrationIT {
     private final int port = FreePorts.range(4);
@@ -37,7 +39,7 @@ final class MigrationIT {
     @BeforeEach
     void followEtcd() throws IOException {
         Files.createDirectory(folder.resolve("etcd"));
-        startEtcd();
+        etcd = EtcdProcess.start(folder.resolve("etcd"), port, port + 1);
         page = new ManualPage("docs/start/migration.md", folder);
         page.replace("10.0.0.1:2379", "127.0.0.1:" + port);
         page.replace("10.0.1.1:2379", "127.0.0.1:" + (port + 2));
@@ -49,8 +51,9 @@ final class MigrationIT {
 
         List<Step> steps = page.steps("From etcd");
         waysBack = page.steps("The way back");
-        assertThat(List.of(steps.size(), waysBack.size(), page.steps().size()))
-                .containsExactly(4, 3, 7);
+        assertThat(List.of(steps, page.steps("Move Patroni"), waysBack, page.steps()))
+                .map(List::size)
+                .containsExactly(4, 4, 2, 10);
         standby = page.start(steps.get(0));
         page.repeat(steps.get(1));
         page.run(steps.get(2));
@@ -64,19 +67,17 @@ final class MigrationIT {
     }
 
     @Test
-    void movesToJangadaAndBack() throws IOException {
-        page.run(promote);
-        assertThat(onEtcd("put greeting lost")).contains("corrupt cluster");
-        assertThat(onJangada("get greeting")).contains("hello");
-        assertThat(onJangada("put greeting moved")).contains("OK");
-        etcd.stop();
+    void forwardsWritesUntilThePromotion() {
+        assertThat(onJangada("put greeting forwarded")).contains("OK");
+        assertThat(onEtcd("get greeting")).contains("forwarded");
+        page.replace("8120", "3");
 
-        startEtcd();
-        assertThat(onEtcd("del greeting")).contains("corrupt cluster");
-        page.run(waysBack.get(1));
-        Await.sparingly("etcd takes writes", () -> onEtcd("put greeting back").contains("OK"));
-        Await.sparingly("Jangada follows", () -> onJangada("get greeting").contains("back"));
-        assertThat(shell("cat rejoin-*/changes.jsonl")).contains("\"value\":\"moved\"");
+        page.run(promote);
+
+        assertThat(onEtcd("put greeting lost")).contains("corrupt cluster");
+        etcd.stop();
+        assertThat(onJangada("get greeting")).contains("forwarded");
+        assertThat(onJangada("put greeting moved")).contains("OK");
     }
 
     @Test
@@ -85,13 +86,9 @@ final class MigrationIT {
         page.run(promote);
         standby.closeWithChildren();
 
-        page.run(waysBack.get(2));
+        page.run(waysBack.get(1));
 
         assertThat(onEtcd("put greeting back")).contains("OK");
-    }
-
-    private void startEtcd() throws IOException {
-        etcd = EtcdProcess.start(folder.resolve("etcd"), port, port + 1);
     }
 
     private String onEtcd(String command) {
