@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats the results of the {@code standby} commands as {@link ByteText}. */
 public final class StandbyFormatter {
@@ -43,29 +43,25 @@ public final class StandbyFormatter {
     private StandbyFormatter() {}
 
     public static String status(StandbyStatusResponse status) {
-        List<String> lines = new ArrayList<>();
-        lines.add("state: " + status.getState());
-        if (status.getState().equals("fenced")) {
-            lines.add("successor: " + status.getSource());
-            lines.add("revision: " + status.getRevision());
-            return join(lines);
+        String state = status.getState();
+        String revision = "revision: " + status.getRevision();
+        if (state.equals("fenced")) {
+            return lines("state: " + state, "successor: " + status.getSource(), revision);
         }
-        lines.add("source: " + status.getSource());
-        lines.add("revision: " + status.getRevision());
-        lines.add("source revision: " + status.getSourceRevision());
-        lines.add(
+        double lagSeconds = status.getLagMillis() / 1000.0;
+        return lines(
+                "state: " + state,
+                "source: " + status.getSource(),
+                revision,
+                "source revision: " + status.getSourceRevision(),
                 String.format(
-                        Locale.ROOT,
-                        "lag: %d revisions, %.1f s",
-                        lagRevisions(status),
-                        status.getLagMillis() / 1000.0));
-        if (status.getState().equals("copying")) {
-            lines.add("copied: " + status.getCopiedBytes() + " bytes");
-        }
-        if (!status.getProblem().isEmpty()) {
-            lines.add("problem: " + status.getProblem());
-        }
-        return join(lines);
+                        Locale.ROOT, "lag: %d revisions, %.1f s", lagRevisions(status), lagSeconds),
+                state.equals("copying") ? "copied: " + status.getCopiedBytes() + " bytes" : "",
+                problem(status));
+    }
+
+    private static String problem(StandbyStatusResponse status) {
+        return status.getProblem().isEmpty() ? "" : "problem: " + status.getProblem();
     }
 
     /** A promoted cluster has no lag, even if a forced promotion has left revisions behind. */
@@ -77,95 +73,71 @@ public final class StandbyFormatter {
 
     public static String comparison(StandbyVerifyResponse result) {
         String at = " at revision " + result.getRevision() + ": ";
-        return line(
-                result.getDifference().isEmpty()
-                        ? "equal"
-                                + at
-                                + result.getKeys()
-                                + " keys, "
-                                + result.getLeases()
-                                + " leases, "
-                                + result.getUsers()
-                                + " users, "
-                                + result.getRoles()
-                                + " roles"
-                        : "different" + at + result.getDifference());
+        String counts =
+                "%s keys, %s leases, %s users, %s roles"
+                        .formatted(
+                                result.getKeys(),
+                                result.getLeases(),
+                                result.getUsers(),
+                                result.getRoles());
+        String difference = result.getDifference();
+        return lines(difference.isEmpty() ? "equal" + at + counts : "different" + at + difference);
     }
 
     public static String promotion(StandbyStatusResponse status) {
         boolean isForced = status.getBumpedRevision() != 0;
         String outcome =
-                isForced
-                        ? forcedPromotion(status)
-                        : line(
-                                "promoted at revision "
-                                        + status.getRevision()
-                                        + "; the cluster now takes writes");
+                isForced ? forcedPromotion(status) : lines(takesWrites("promoted", status));
         if (status.getSource().isEmpty()) {
             return outcome;
         }
         // Release 0.7.0 neither fences nor reports a first revision.
         boolean isFenced = !isForced && status.getFirstRevision() != 0;
+        String fence = status.getProblem().isEmpty() ? "it is fenced" : "its fence has not held";
         return outcome
-                + line("keep all writers off the old source " + status.getSource())
-                + line(
-                        (!isFenced
-                                        ? "it is not fenced"
-                                        : status.getProblem().isEmpty()
-                                                ? "it is fenced"
-                                                : "its fence has not held")
+                + lines(
+                        "keep all writers off the old source " + status.getSource(),
+                        (isFenced ? fence : "it is not fenced")
                                 + "; point the clients here, then stop it or, if it is Jangada, run"
-                                + " \"jangada standby rejoin\" there")
-                + (status.getProblem().isEmpty() ? "" : line("problem: " + status.getProblem()));
+                                + " \"jangada standby rejoin\" there",
+                        problem(status));
+    }
+
+    private static String takesWrites(String how, StandbyStatusResponse status) {
+        return how + " at revision " + status.getRevision() + "; the cluster now takes writes";
     }
 
     public static String switchover(StandbyStatusResponse status) {
-        return line(
-                        "switched over at revision "
-                                + status.getRevision()
-                                + "; the cluster now takes writes")
-                + line(
-                        "the old source "
-                                + status.getSource()
-                                + " is its standby; point the clients here");
+        return lines(
+                takesWrites("switched over", status),
+                "the old source %s is its standby; point the clients here"
+                        .formatted(status.getSource()));
     }
 
     public static String cancellation(StandbyStatusResponse status) {
-        return line(
+        return lines(
                 "no promotion is in progress, and this standby does not fence "
                         + status.getSource());
     }
 
     public static String saved(Saved saved) {
-        List<String> lines = new ArrayList<>();
-        lines.add("saved a backup of revision " + saved.revision() + " to " + saved.backup());
-        lines.add(
+        String count = saved.count() + (saved.count() == 1 ? " change" : " changes");
+        return lines(
+                "saved a backup of revision " + saved.revision() + " to " + saved.backup(),
                 saved.changes() == null
                         ? "it is not known where the clusters have parted; compare them with"
                                 + " \"jangada diff\""
-                        : "saved "
-                                + saved.count()
-                                + (saved.count() == 1 ? " change" : " changes")
-                                + " after revision "
-                                + saved.sharedRevision()
-                                + " to "
-                                + saved.changes());
-        if (saved.compactRevision() != 0) {
-            lines.add(
-                    "the list lacks the compacted changes before revision "
-                            + saved.compactRevision()
-                            + "; the backup has their result");
-        }
-        return join(lines);
+                        : "saved %s after revision %s to %s"
+                                .formatted(count, saved.sharedRevision(), saved.changes()),
+                saved.compactRevision() == 0
+                        ? ""
+                        : "the list lacks the compacted changes before revision %s; the backup has their result"
+                                .formatted(saved.compactRevision()));
     }
 
     public static String rejoin(StandbyRejoinResponse result, String source) {
-        return line(
-                "the cluster is now a standby of "
-                        + source
-                        + (result.getNeedsCopy()
-                                ? ", and takes a new copy"
-                                : ", and needs no copy"));
+        String copy = result.getNeedsCopy() ? "takes a new copy" : "needs no copy";
+        return lines("the cluster is now a standby of " + source + ", and " + copy);
     }
 
     public static String json(StandbyRejoinResponse result, @Nullable Saved saved) {
@@ -207,27 +179,20 @@ public final class StandbyFormatter {
     }
 
     private static String forcedPromotion(StandbyStatusResponse status) {
-        List<String> lines = new ArrayList<>();
-        lines.add(
-                "promoted by force after revision "
-                        + status.getRevision()
-                        + "; the revision is now "
-                        + status.getBumpedRevision());
-        if (status.getSourceRevision() > status.getRevision()) {
-            lines.add(
-                    "may be missing: the source's revisions "
-                            + (status.getRevision() + 1)
-                            + " to "
-                            + status.getSourceRevision());
-        }
-        lines.add(
+        long last = status.getRevision();
+        return lines(
+                "promoted by force after revision %s; the revision is now %s"
+                        .formatted(last, status.getBumpedRevision()),
+                status.getSourceRevision() > last
+                        ? "may be missing: the source's revisions %s to %s"
+                                .formatted(last + 1, status.getSourceRevision())
+                        : "",
                 status.getSyncedMillis() == 0
                         ? "may be missing: whatever else the source took; no time is known at"
                                 + " which the standby had everything"
                         : "may be missing: whatever the source took after "
-                                + Instant.ofEpochMilli(status.getSyncedMillis()));
-        lines.add("may be missing: recent changes of leases and users");
-        return join(lines);
+                                + Instant.ofEpochMilli(status.getSyncedMillis()),
+                "may be missing: recent changes of leases and users");
     }
 
     public static String json(StandbyStatusResponse status) {
@@ -278,11 +243,11 @@ public final class StandbyFormatter {
         return quoted.substring(1, quoted.length() - 1);
     }
 
-    private static String line(String characters) {
-        return printable(characters) + "\n";
-    }
-
-    private static String join(List<String> lines) {
-        return String.join("", lines.stream().map(StandbyFormatter::line).toList());
+    /** Leaves out the empty ones. */
+    private static String lines(String... lines) {
+        return Stream.of(lines)
+                .filter(line -> !line.isEmpty())
+                .map(line -> printable(line) + "\n")
+                .collect(Collectors.joining());
     }
 }
