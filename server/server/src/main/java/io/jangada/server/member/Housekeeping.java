@@ -18,7 +18,7 @@ import io.jangada.server.datadir.PodDirectory;
 import io.jangada.server.datadir.RootPasswordFile;
 import io.jangada.server.datadir.StoreScrubber;
 import io.jangada.server.etcd.maintenance.RevisionTimes;
-import io.jangada.server.etcd.standby.StandbyLeaderCalls;
+import io.jangada.server.etcd.standby.StandbyPeerCalls;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.server.schedule.BackgroundJobs;
@@ -57,14 +57,14 @@ final class Housekeeping implements AutoCloseable {
     Housekeeping(
             ServerConfig config,
             MemberState state,
-            StandbyLeaderCalls standbyLeader,
+            StandbyPeerCalls standbyPeers,
             Source source,
             ForkGate forkGate,
             Stop stop,
             Runnable onTrustChanged) {
         this.config = config;
         this.state = state;
-        this.replica = standbyLeader.replica();
+        this.replica = standbyPeers.replica();
         this.node = replica.node();
         this.stop = stop;
         Clock clock = state.clock;
@@ -82,7 +82,7 @@ final class Housekeeping implements AutoCloseable {
                             readinessSlot.wake();
                         });
         StandbyParts standby =
-                new StandbyParts(config, source, state, standbyLeader, background, stop);
+                new StandbyParts(config, source, state, standbyPeers, background, stop);
         BackgroundJobs.Slot historySlot = background.newSlot("beginning a history");
         HistoryStarter history =
                 new HistoryStarter(

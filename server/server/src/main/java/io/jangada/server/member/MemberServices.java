@@ -50,7 +50,7 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.session.SessionService;
 import io.jangada.server.etcd.standby.DirectTraffic;
-import io.jangada.server.etcd.standby.StandbyLeaderCalls;
+import io.jangada.server.etcd.standby.StandbyPeerCalls;
 import io.jangada.server.etcd.standby.StandbyService;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ServerStateMachine;
@@ -126,16 +126,10 @@ final class MemberServices implements AutoCloseable {
             state.removed.connect(audit::abort);
         }
         PeerTransport transport = lifecycle.transport();
-        StandbyLeaderCalls standbyLeader = new StandbyLeaderCalls(replica, transport::ask);
+        StandbyPeerCalls standbyPeers = new StandbyPeerCalls(replica, transport::ask);
         housekeeping =
                 new Housekeeping(
-                        config,
-                        state,
-                        standbyLeader,
-                        source,
-                        forkGate,
-                        stop,
-                        this::followReadiness);
+                        config, state, standbyPeers, source, forkGate, stop, this::followReadiness);
         leaseRenewals =
                 new LeaseRenewalBatcher(
                         replica,
@@ -151,11 +145,11 @@ final class MemberServices implements AutoCloseable {
         DirectTraffic traffic = new DirectTraffic(replica, transport::ask, source);
         PeerRpcHandler calls = traffic.answerBefore(leaseRenewals::handlePeerRequest);
         calls = LostEntriesRpc.answerBefore(replica.historyAlarms(), calls);
-        calls = standbyLeader.answerBefore(standbyLeader.probes().answerBefore(calls));
+        calls = standbyPeers.answerBefore(calls);
         calls = peerReports.answerBefore(LineageRpc.answerBefore(state.spool, calls));
         transport.setRequestHandler(stopCheck.answerBefore(calls));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
-        services = services(config, lifecycle, timeout, stopCheck, standbyLeader, traffic);
+        services = services(config, lifecycle, timeout, stopCheck, standbyPeers, traffic);
         ContinuousBackupConfig target = config.continuousBackup();
         backup =
                 target == null
@@ -205,7 +199,7 @@ final class MemberServices implements AutoCloseable {
             MemberLifecycle<?> lifecycle,
             Duration timeout,
             StopCheck stopCheck,
-            StandbyLeaderCalls standbyLeader,
+            StandbyPeerCalls standbyPeers,
             DirectTraffic traffic) {
         MemoryAccount memory = state.memory;
         ServerStateMachine machine = state.machine;
@@ -252,7 +246,7 @@ final class MemberServices implements AutoCloseable {
                         new SessionService(executor),
                         new KeysService(executor),
                         new ActivityService(activity, executor::header, memory.advice()),
-                        new StandbyService(executor, standbyLeader, traffic),
+                        new StandbyService(executor, standbyPeers, traffic),
                         health)
                 .forEach(service -> all.addAll(ServiceMethods.of(service)));
         return new Services(

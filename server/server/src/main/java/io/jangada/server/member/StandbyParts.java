@@ -11,7 +11,7 @@ import io.jangada.server.config.ServerConfig;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ServerDirectory;
 import io.jangada.server.datadir.StandbyMarker;
-import io.jangada.server.etcd.standby.StandbyLeaderCalls;
+import io.jangada.server.etcd.standby.StandbyPeerCalls;
 import io.jangada.server.etcd.state.MemberView;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.schedule.BackgroundJobs;
@@ -92,10 +92,10 @@ final class StandbyParts {
             ServerConfig config,
             Source source,
             MemberState state,
-            StandbyLeaderCalls leader,
+            StandbyPeerCalls peers,
             BackgroundJobs background,
             Stop stop) {
-        Replica replica = leader.replica();
+        Replica replica = peers.replica();
         this.config = config;
         this.stop = stop;
         machine = state.machine.standby();
@@ -116,7 +116,7 @@ final class StandbyParts {
         followerSlot.start(follower);
         barrierSlot.start(barrier);
         BackgroundJobs.Slot forwarderSlot = background.newSlot("forwarding to the source");
-        forwarder = new SourceForwarder(context, leader, forwarderSlot::wake);
+        forwarder = new SourceForwarder(context, peers, forwarderSlot::wake);
         if (config.followForward()) {
             replica.standby().forwardThrough(forwarder);
             forwarderSlot.start(forwarder);

@@ -23,7 +23,6 @@ import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.standby.follow.Demotion;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.RejoinRequest;
-import io.jangada.standby.follow.RejoinResult;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.Fence;
@@ -34,7 +33,7 @@ import java.util.regex.Pattern;
 
 /** Serves the {@code standby} commands, and the calls of a standby to its source. */
 public record StandbyService(
-        RequestExecutor executor, StandbyLeaderCalls leader, DirectTraffic traffic)
+        RequestExecutor executor, StandbyPeerCalls peers, DirectTraffic traffic)
         implements StandbyGrpc.AsyncService {
     /** Each attempt goes to the other cluster's next endpoint. */
     private static final int SOURCE_ATTEMPTS = 3;
@@ -49,7 +48,7 @@ public record StandbyService(
                         ? traffic.describe()
                         : CompletableFuture.completedFuture("");
         CompletableFuture<StandbyStatusResponse> status =
-                leader.status()
+                peers.status()
                         .thenCombine(
                                 direct,
                                 (found, calls) -> found.toBuilder().setDirectCalls(calls).build());
@@ -112,7 +111,7 @@ public record StandbyService(
         // This member's clients may write as soon as the call returns.
         CompletableFuture<StandbyStatusResponse> promoted =
                 requireNoSuccessor(mode)
-                        .thenCompose(_ -> leader.promote(mode))
+                        .thenCompose(_ -> peers.promote(mode))
                         .thenCompose(
                                 status -> executor.replica().node().read().thenApply(_ -> status));
         respond(
@@ -142,48 +141,39 @@ public record StandbyService(
 
     @Override
     public void cancel(StandbyCancelRequest request, StreamObserver<StandbyStatusResponse> out) {
-        respond(leader.cancel(), out, "cannot cancel the promotion", "; repeat the command");
+        respond(peers.cancel(), out, "cannot cancel the promotion", "; repeat the command");
     }
 
     @Override
     public void rejoin(StandbyRejoinRequest request, StreamObserver<StandbyRejoinResponse> out) {
-        RejoinRequest rejoin =
-                new RejoinRequest(
-                        request.getEndpoints(),
-                        request.getSavedRevision(),
-                        request.getForce(),
-                        request.getFenceId());
-        executor.afterRead(
-                out,
-                () ->
-                        respond(
-                                rejoin(rejoin)
-                                        .thenApply(result ->
-                                                StandbyRejoinResponse.newBuilder()
-                                                        .setFollows(result.follows())
-                                                        .setSharedRevision(result.sharedRevision())
-                                                        .setRevision(result.revision())
-                                                        .setNeedsCopy(result.needsCopy())
-                                                        .build()),
-                                out,
-                                "cannot rejoin",
-                                ""));
+        executor.afterRead(out, () -> respond(rejoin(request), out, "cannot rejoin", ""));
     }
 
     /** A switchover has had its probe before the fence. */
-    private CompletableFuture<RejoinResult> rejoin(RejoinRequest request) {
+    private CompletableFuture<StandbyRejoinResponse> rejoin(StandbyRejoinRequest request) {
+        String endpoints = request.getEndpoints();
+        long fenceId = request.getFenceId();
+        var rejoin =
+                new RejoinRequest(
+                        endpoints, request.getSavedRevision(), request.getForce(), fenceId);
         CompletableFuture<Void> probed =
-                request.fenceId() == 0
-                        ? leader.probes().requireAllReach(request.endpoints(), 0)
+                fenceId == 0
+                        ? peers.requireAllReach(endpoints, 0)
                         : CompletableFuture.completedFuture(null);
-        return probed.thenCompose(_ -> atEachEndpoint(() -> follower().demotion().rejoin(request)));
+        return probed.thenCompose(_ -> atEachEndpoint(() -> follower().demotion().rejoin(rejoin)))
+                .thenApply(result ->
+                        StandbyRejoinResponse.newBuilder()
+                                .setFollows(result.follows())
+                                .setSharedRevision(result.sharedRevision())
+                                .setRevision(result.revision())
+                                .setNeedsCopy(result.needsCopy())
+                                .build());
     }
 
     @Override
     public void probe(StandbyProbeRequest request, StreamObserver<StandbyProbeResponse> out) {
         respond(
-                leader.probes()
-                        .requireAllReach(request.getEndpoints(), request.getClusterId())
+                peers.requireAllReach(request.getEndpoints(), request.getClusterId())
                         .thenApply(_ -> StandbyProbeResponse.getDefaultInstance()),
                 out,
                 "cannot reach the standby",
@@ -196,18 +186,15 @@ public record StandbyService(
                 out,
                 () ->
                         respond(
-                                changeFence(request)
-                                        .thenApply(_ ->
-                                                StandbyFenceResponse.newBuilder()
-                                                        .setId(
-                                                                executor.replica()
-                                                                        .standby()
-                                                                        .fence()
-                                                                        .id())
-                                                        .build()),
+                                changeFence(request).thenApply(_ -> fenceNow()),
                                 out,
                                 "cannot be fenced",
                                 ""));
+    }
+
+    private StandbyFenceResponse fenceNow() {
+        long id = executor.replica().standby().fence().id();
+        return StandbyFenceResponse.newBuilder().setId(id).build();
     }
 
     private CompletableFuture<Void> changeFence(StandbyFenceRequest request) {
