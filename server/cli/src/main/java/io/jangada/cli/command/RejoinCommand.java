@@ -10,17 +10,15 @@ import io.jangada.cli.output.StandbyFormatter;
 import io.jangada.cli.text.ByteText;
 import io.jangada.cli.text.CommandConsole;
 import io.jangada.cli.text.CommandException;
-import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.UnaryCaller;
+import io.jangada.embedded.internal.LibraryDirectory;
+import io.jangada.node.internal.disk.FilePermissions;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 
 /**
  * Runs {@code standby rejoin}. The cluster gives up its own changes only in a second call, which
@@ -72,13 +70,9 @@ final class RejoinCommand {
                         "the cluster may be read-only now, and has given up nothing unsaved; repeat"
                             + " the command to finish, or run \"jangada standby promote --force\""
                             + " on it to let it take writes")) {
-            StandbyRejoinResponse response;
-            try {
-                response = caller.callLongRunning(StandbyGrpc.getRejoinMethod(), request);
-            } catch (CallException failure) {
-                warning.dismissIfRefused(failure);
-                throw failure;
-            }
+            StandbyRejoinResponse response =
+                    warning.dismissIfRefused(
+                            () -> caller.callLongRunning(StandbyGrpc.getRejoinMethod(), request));
             StandbyFormatter.Saved saved = null;
             if (!response.getFollows()) {
                 saved = save(client, member, isStandby(caller), response);
@@ -165,27 +159,16 @@ final class RejoinCommand {
             try {
                 return Files.createDirectory(
                         parent.resolve(number == 1 ? name : name + "-" + number),
-                        permissions(parent, "rwx------"));
+                        FilePermissions.ownerOnly(parent, "rwx------"));
             } catch (FileAlreadyExistsException taken) {
                 // It may hold the only copy of an earlier state.
             }
         }
     }
 
-    static FileAttribute<?>[] permissions(Path path, String mode) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
-                }
-                : new FileAttribute<?>[0];
-    }
-
     private void remove(Path directory) {
         try {
-            for (Path path :
-                    List.of(directory.resolve(BACKUP), directory.resolve(CHANGES), directory)) {
-                Files.deleteIfExists(path);
-            }
+            LibraryDirectory.deleteTree(directory);
         } catch (IOException failed) {
             console.err("warning: " + ByteText.of(directory + " cannot be removed") + "\n");
         }

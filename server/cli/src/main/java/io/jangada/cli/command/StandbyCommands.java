@@ -112,26 +112,20 @@ public record StandbyCommands(
         boolean isForced = flags.isEnabled("--force");
         StandbyPromoteRequest request =
                 StandbyPromoteRequest.newBuilder().setForce(isForced).build();
-        print(
-                advising(
-                        isForced
-                                ? "the promotion may still happen; repeat the command to finish it"
-                                : finishOrUndo("promotion"),
-                        () -> caller.callLongRunning(StandbyGrpc.getPromoteMethod(), request)),
+        return change(
+                () -> caller.callLongRunning(StandbyGrpc.getPromoteMethod(), request),
+                isForced
+                        ? "the promotion may still happen; repeat the command to finish it"
+                        : finishOrUndo("promotion"),
                 StandbyFormatter::promotion);
-        return true;
     }
 
     private boolean switchOver(UnaryCaller caller) {
-        print(
-                advising(
-                        finishOrUndo("switchover"),
-                        () ->
-                                caller.callLongRunning(
-                                        StandbyGrpc.getSwitchoverMethod(),
-                                        StandbySwitchoverRequest.getDefaultInstance())),
+        StandbySwitchoverRequest request = StandbySwitchoverRequest.getDefaultInstance();
+        return change(
+                () -> caller.callLongRunning(StandbyGrpc.getSwitchoverMethod(), request),
+                finishOrUndo("switchover"),
                 StandbyFormatter::switchover);
-        return true;
     }
 
     private static String finishOrUndo(String what) {
@@ -142,28 +136,23 @@ public record StandbyCommands(
     }
 
     private boolean cancel(UnaryCaller caller) {
-        print(
-                advising(
-                        "the source may still be fenced; repeat the command",
-                        () ->
-                                caller.callLongRunning(
-                                        StandbyGrpc.getCancelMethod(),
-                                        StandbyCancelRequest.getDefaultInstance())),
+        StandbyCancelRequest request = StandbyCancelRequest.getDefaultInstance();
+        return change(
+                () -> caller.callLongRunning(StandbyGrpc.getCancelMethod(), request),
+                "the source may still be fenced; repeat the command",
                 StandbyFormatter::cancellation);
-        return true;
     }
 
     /** Prints the advice if a signal or a failure leaves the outcome of the call open. */
-    private <R> R advising(String advice, Supplier<R> call) {
+    private boolean change(
+            Supplier<StandbyStatusResponse> call,
+            String advice,
+            Function<StandbyStatusResponse, String> simple) {
         try (UnfinishedWarning warning = new UnfinishedWarning(console, advice)) {
-            try {
-                R response = call.get();
-                warning.dismiss();
-                return response;
-            } catch (CallException failure) {
-                warning.dismissIfRefused(failure);
-                throw failure;
-            }
+            StandbyStatusResponse status = warning.dismissIfRefused(call);
+            warning.dismiss();
+            print(status, simple);
+            return true;
         }
     }
 

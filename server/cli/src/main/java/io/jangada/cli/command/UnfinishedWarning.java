@@ -5,6 +5,7 @@ import io.jangada.client.CallException;
 
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** Tells the operator how to go on if a command ends halfway, by a signal or by a failure. */
 final class UnfinishedWarning implements AutoCloseable {
@@ -31,10 +32,15 @@ final class UnfinishedWarning implements AutoCloseable {
         isDue.set(false);
     }
 
-    /** A refusal says itself what has happened. */
-    void dismissIfRefused(CallException failure) {
-        if (REFUSALS.contains(failure.code())) {
-            dismiss();
+    /** Makes a call, whose refusal says itself what has happened. */
+    <R> R dismissIfRefused(Supplier<R> call) {
+        try {
+            return call.get();
+        } catch (CallException failure) {
+            if (REFUSALS.contains(failure.code())) {
+                dismiss();
+            }
+            throw failure;
         }
     }
 
