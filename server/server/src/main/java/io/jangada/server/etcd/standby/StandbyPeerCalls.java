@@ -16,12 +16,15 @@ import io.jangada.standby.follow.StandbyStatus;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.transport.internal.connection.PeerRpcHandler;
 
+import org.jspecify.annotations.Nullable;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -178,7 +181,7 @@ public record StandbyPeerCalls(Replica replica, PeerRpc peers) implements Source
 
     /** Returns a handler that responds to these requests, and passes on all others. */
     public PeerRpcHandler answerBefore(PeerRpcHandler others) {
-        return (from, request, callback) -> {
+        return (ServerId from, Bytes request, Consumer<@Nullable Bytes> callback) -> {
             if (request.size() == STATUS.length() && ACTIONS.containsKey(request.text())) {
                 var _ =
                         serve(request.text())
