@@ -1,6 +1,5 @@
 package io.jangada.standby.etcd;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 
 import io.grpc.MethodDescriptor;
@@ -9,13 +8,10 @@ import io.grpc.StatusException;
 import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.AuthRoleGetRequest;
 import io.jangada.api.etcdserverpb.AuthRoleListRequest;
-import io.jangada.api.etcdserverpb.AuthStatusRequest;
 import io.jangada.api.etcdserverpb.AuthStatusResponse;
 import io.jangada.api.etcdserverpb.AuthUserGetRequest;
 import io.jangada.api.etcdserverpb.AuthUserListRequest;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
-import io.jangada.api.etcdserverpb.StatusRequest;
-import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.auth.AuthStore;
@@ -26,15 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
+import java.util.stream.Gatherers;
 
 /**
  * Tells whether the source's users or roles have changed. etcd 3.4 has no auth revision, so there
@@ -92,25 +86,19 @@ final class AuthVersions {
     private AuthVersion readStatus() throws StatusException, InterruptedException {
         awaitTurn();
         notBeforeNanos += STATUS_INTERVAL_NANOS;
-        AuthStatusResponse status =
-                channel.call(
-                        AuthGrpc.getAuthStatusMethod(), AuthStatusRequest.getDefaultInstance());
+        AuthStatusResponse status = channel.call(AuthGrpc.getAuthStatusMethod());
         return new AuthVersion(status.getAuthRevision() + " " + status.getEnabled(), true);
     }
 
     /** An entry raises the revision by one at most, so the order of the calls gives the bound. */
     private long surplusAtMost() throws StatusException {
         long revision = channel.localRevision();
-        return status().getRaftIndex() - revision;
+        return channel.call(MaintenanceGrpc.getStatusMethod()).getRaftIndex() - revision;
     }
 
     private long surplusAtLeast() throws StatusException {
-        long index = status().getRaftAppliedIndex();
+        long index = channel.call(MaintenanceGrpc.getStatusMethod()).getRaftAppliedIndex();
         return index - channel.localRevision();
-    }
-
-    private StatusResponse status() throws StatusException {
-        return channel.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
     }
 
     private AuthStore.State list(boolean wasEnabled) throws StatusException, InterruptedException {
@@ -119,26 +107,11 @@ final class AuthVersions {
         List<String> userNames =
                 callLogged(AuthGrpc.getUserListMethod(), AuthUserListRequest.getDefaultInstance())
                         .getUsersList();
-        SortedMap<String, AuthStore.User> users = new TreeMap<>();
-        getAll(
-                        AuthGrpc.getUserGetMethod(),
-                        userNames,
-                        name -> AuthUserGetRequest.newBuilder().setName(name).build())
-                .forEach((name, user) ->
-                        users.put(
-                                name, new AuthStore.User("", new TreeSet<>(user.getRolesList()))));
+        SortedMap<String, AuthStore.User> users = getAll(userNames, this::getUser);
         List<String> roleNames =
                 callLogged(AuthGrpc.getRoleListMethod(), AuthRoleListRequest.getDefaultInstance())
                         .getRolesList();
-        SortedMap<String, List<Permission>> roles = new TreeMap<>();
-        getAll(
-                        AuthGrpc.getRoleGetMethod(),
-                        roleNames,
-                        name -> AuthRoleGetRequest.newBuilder().setRole(name).build())
-                .forEach((name, role) ->
-                        roles.put(
-                                name,
-                                role.getPermList().stream().map(AuthVersions::convert).toList()));
+        SortedMap<String, List<Permission>> roles = getAll(roleNames, this::getRole);
         notBeforeNanos += NANOS_PER_LIST_CALL * (2 + userNames.size() + roleNames.size());
         // A login for each list would cost the source a password hash, or a warning in its log.
         boolean isEnabled =
@@ -148,33 +121,41 @@ final class AuthVersions {
         return new AuthStore.State(isEnabled, 0, users, roles);
     }
 
+    private AuthStore.User getUser(String name) throws StatusException {
+        AuthUserGetRequest request = AuthUserGetRequest.newBuilder().setName(name).build();
+        List<String> roles = callLogged(AuthGrpc.getUserGetMethod(), request).getRolesList();
+        return new AuthStore.User("", new TreeSet<>(roles));
+    }
+
+    private List<Permission> getRole(String name) throws StatusException {
+        AuthRoleGetRequest request = AuthRoleGetRequest.newBuilder().setRole(name).build();
+        return callLogged(AuthGrpc.getRoleGetMethod(), request).getPermList().stream()
+                .map(AuthVersions::convert)
+                .toList();
+    }
+
+    private interface Lookup<V> {
+        V get(String name) throws StatusException;
+    }
+
     /** Calls that overlap share an fsync at the source. Leaves out what was deleted meanwhile. */
-    private <Q, R> SortedMap<String, R> getAll(
-            MethodDescriptor<Q, R> method, List<String> names, Function<String, Q> request)
-            throws StatusException, InterruptedException {
-        SortedMap<String, R> found = new TreeMap<>();
-        for (List<String> part : Lists.partition(names, IN_FLIGHT_MAX)) {
-            SortedMap<String, Future<R>> calls = new TreeMap<>();
-            for (String name : part) {
-                FutureTask<R> call =
-                        new FutureTask<>(() -> callLogged(method, request.apply(name)));
-                calls.put(name, call);
-                Thread.ofVirtual().name("jangada-source").start(call);
-            }
-            for (var call : calls.entrySet()) {
-                try {
-                    found.put(call.getKey(), call.getValue().get());
-                } catch (ExecutionException failure) {
-                    StatusException refused =
-                            Status.fromThrowable(failure.getCause()).asException();
-                    if (!String.valueOf(refused.getStatus().getDescription())
-                            .endsWith("name not found")) {
-                        throw refused;
-                    }
-                }
-            }
-        }
+    private <V> SortedMap<String, V> getAll(List<String> names, Lookup<V> lookup) {
+        TreeMap<String, V> found = new TreeMap<>();
+        names.stream()
+                .gather(Gatherers.mapConcurrent(IN_FLIGHT_MAX, name -> find(name, lookup)))
+                .forEach(found::putAll);
         return found;
+    }
+
+    private <V> Map<String, V> find(String name, Lookup<V> lookup) {
+        try {
+            return Map.of(name, lookup.get(name));
+        } catch (StatusException refused) {
+            if (!String.valueOf(refused.getStatus().getDescription()).endsWith("name not found")) {
+                throw channel.explain(refused);
+            }
+            return Map.of();
+        }
     }
 
     /** Makes a call that adds an entry to the source's log. */

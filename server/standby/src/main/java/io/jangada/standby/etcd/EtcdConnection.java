@@ -5,14 +5,12 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusException;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
-import io.jangada.api.etcdserverpb.LeaseLeasesRequest;
 import io.jangada.api.etcdserverpb.LeaseStatus;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.ResponseHeader;
-import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.etcdserverpb.WatchCreateRequest;
 import io.jangada.api.internal.StatusVersions;
@@ -127,9 +125,7 @@ final class EtcdConnection implements SourceConnection {
     @Override
     public CompletableFuture<LogEnd> logEnd() {
         return start(() -> {
-            StatusResponse status =
-                    channel.call(
-                            MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+            StatusResponse status = channel.call(MaintenanceGrpc.getStatusMethod());
             return new LogEnd(
                     status.getRaftTerm(),
                     Math.max(status.getRaftIndex(), status.getRaftAppliedIndex()));
@@ -165,9 +161,7 @@ final class EtcdConnection implements SourceConnection {
     @Override
     public CompletableFuture<Costs> costs() {
         return start(() -> {
-            StatusResponse status =
-                    channel.call(
-                            MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+            StatusResponse status = channel.call(MaintenanceGrpc.getStatusMethod());
             boolean isJangada = !StatusVersions.of(status).release().isEmpty();
             return new Costs(isJangada ? 0 : ETCD_REVISIONS_PER_PASS, status.getDbSizeInUse());
         });
@@ -183,12 +177,7 @@ final class EtcdConnection implements SourceConnection {
     @Override
     public CompletableFuture<List<Long>> leases() {
         return start(() ->
-                channel
-                        .call(
-                                LeaseGrpc.getLeaseLeasesMethod(),
-                                LeaseLeasesRequest.getDefaultInstance())
-                        .getLeasesList()
-                        .stream()
+                channel.call(LeaseGrpc.getLeaseLeasesMethod()).getLeasesList().stream()
                         .map(LeaseStatus::getID)
                         .sorted()
                         .toList());

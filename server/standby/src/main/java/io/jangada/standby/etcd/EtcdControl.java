@@ -15,8 +15,6 @@ import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.Member;
-import io.jangada.api.etcdserverpb.MemberListRequest;
-import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.StatusResponse;
 import io.jangada.api.internal.StatusHistory;
 import io.jangada.api.internal.StatusVersions;
@@ -25,7 +23,6 @@ import io.jangada.api.jangadapb.StandbyGrpc;
 import io.jangada.api.jangadapb.StandbyProbeRequest;
 import io.jangada.api.jangadapb.StandbyPromoteRequest;
 import io.jangada.api.jangadapb.StandbyRejoinRequest;
-import io.jangada.api.jangadapb.StandbyStatusRequest;
 import io.jangada.kv.Histories;
 import io.jangada.node.ClusterVersion;
 import io.jangada.standby.etcd.SourceSettings.Endpoint;
@@ -59,7 +56,7 @@ final class EtcdControl implements SourceControl {
     private volatile long safeUntilNanos = System.nanoTime();
     private final EtcdConnection connection;
     private final SourceChannel channel;
-    private volatile @Nullable StatusVersions versions;
+    private volatile @Nullable Boolean isEtcd;
 
     EtcdControl(EtcdConnection connection, SourceChannel channel, EtcdSource.Members others) {
         this.others = others;
@@ -68,25 +65,20 @@ final class EtcdControl implements SourceControl {
     }
 
     private StatusResponse status() throws StatusException {
-        StatusResponse status =
-                channel.call(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+        StatusResponse status = channel.call(MaintenanceGrpc.getStatusMethod());
         StatusVersions reported = StatusVersions.of(status);
         if (!reported.release().isEmpty() && reported.clusterVersion() < ClusterVersion.MINIMUM) {
             throw StandbyException.failed(
                     "the source is at cluster version %d, and must be at %d or later; upgrade it, and remove --max-cluster-version there"
                             .formatted(reported.clusterVersion(), ClusterVersion.MINIMUM));
         }
-        versions = reported;
+        isEtcd = reported.release().isEmpty();
         return status;
     }
 
-    private StatusVersions versions() throws StatusException {
-        StatusVersions known = versions;
-        return known == null ? StatusVersions.of(status()) : known;
-    }
-
     private boolean isEtcd() throws StatusException {
-        return versions().release().isEmpty();
+        Boolean known = isEtcd;
+        return known == null ? StatusVersions.of(status()).release().isEmpty() : known;
     }
 
     @Override
@@ -101,9 +93,7 @@ final class EtcdControl implements SourceControl {
     }
 
     private Role role() throws StatusException {
-        return switch (channel.call(
-                        StandbyGrpc.getStatusMethod(), StandbyStatusRequest.getDefaultInstance())
-                .getState()) {
+        return switch (channel.call(StandbyGrpc.getStatusMethod()).getState()) {
             case "none" -> Role.PRIMARY;
             case "promoted" -> Role.PROMOTED;
             case "fenced" -> Role.FENCED;
@@ -118,9 +108,7 @@ final class EtcdControl implements SourceControl {
     }
 
     private List<Member> members() throws StatusException {
-        return channel.call(
-                        ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
-                .getMembersList();
+        return channel.call(ClusterGrpc.getMemberListMethod()).getMembersList();
     }
 
     private static List<String> clientUrls(Stream<Member> members) {
@@ -202,9 +190,7 @@ final class EtcdControl implements SourceControl {
 
     private void addVersion(Endpoint endpoint, Map<Long, String> found) {
         try (SourceChannel other = others.source().open(endpoint)) {
-            StatusResponse status =
-                    other.call(
-                            MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+            StatusResponse status = other.call(MaintenanceGrpc.getStatusMethod());
             found.put(status.getHeader().getMemberId(), status.getVersion());
         } catch (StatusException _) {
             // Another endpoint may lead to that member.

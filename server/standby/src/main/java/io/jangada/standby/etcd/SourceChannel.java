@@ -32,6 +32,7 @@ import io.jangada.transport.internal.text.ExceptionMessages;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -108,6 +109,11 @@ final class SourceChannel implements AutoCloseable {
         if (transports.get() > 1) {
             throw StandbyException.failed(endpoint + " has closed the connection");
         }
+    }
+
+    /** Calls a method with a request that sets no field. */
+    <Q, R> R call(MethodDescriptor<Q, R> method) throws StatusException {
+        return call(method, method.parseRequest(InputStream.nullInputStream()));
     }
 
     <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws StatusException {

@@ -60,20 +60,15 @@ final class FenceLifter {
             throw StandbyException.failed("the leader " + FollowContext.NO_SOURCE);
         }
         return link.askControl(SourceControl::fences)
-                .thenCompose(fences -> {
-                    CompletableFuture<Void> lifted = Scope.done();
-                    for (long id : fences.stream().filter(attempt::hasGivenUp).toList()) {
-                        lifted =
-                                lifted.thenCompose(_ ->
-                                                link.askControl(source -> source.liftFence(id)))
-                                        .thenRun(() ->
-                                                LOG.log(
-                                                        System.Logger.Level.INFO,
-                                                        "the standby has lifted its fence, and the"
-                                                                + " source takes writes again"));
-                    }
-                    return lifted.thenRun(() -> isLifted = true);
-                });
+                .thenApply(fences -> fences.stream().filter(attempt::hasGivenUp).toList())
+                .thenCompose(givenUp -> Scope.inTurn(givenUp, id -> liftOne(link, id)))
+                .thenRun(() -> isLifted = true);
+    }
+
+    private static CompletableFuture<Void> liftOne(SessionLink link, long id) {
+        String news = "the standby has lifted its fence, and the source takes writes again";
+        return link.askControl(source -> source.liftFence(id))
+                .thenRun(() -> LOG.log(System.Logger.Level.INFO, news));
     }
 
     /** Whether it is too early to say anything of the latest attempt's fence. */

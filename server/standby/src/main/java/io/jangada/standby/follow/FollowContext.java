@@ -25,6 +25,16 @@ public record FollowContext(
 
     static final String NO_SOURCE = "was started without --follow";
 
+    /**
+     * Returns the problem of this much data, if any. The quota refuses nothing before a promotion.
+     */
+    String describeLackOfRoom(long bytes) {
+        return bytes < host.quotaBytes()
+                ? ""
+                : "the data has %d bytes, so the standby's quota of %d would refuse all puts; raise --quota-backend-bytes, or compact the source"
+                        .formatted(bytes, host.quotaBytes());
+    }
+
     /** The source's endpoints; empty if this member knows none. */
     String endpoints() {
         String assigned = machine.state().route().assigned();

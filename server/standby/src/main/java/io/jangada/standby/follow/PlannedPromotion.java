@@ -111,7 +111,7 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
 
     private CompletableFuture<Void> checkRoles(boolean isSwitchover) {
         StandbyHost host = link.context.host();
-        String lackOfRoom = QuotaCheck.describe(link.store().bytes(), host.quotaBytes());
+        String lackOfRoom = link.context.describeLackOfRoom(link.store().bytes());
         Role role = monitor.description().role();
         if (!lackOfRoom.isEmpty()) {
             throw StandbyException.refused(lackOfRoom);

@@ -202,12 +202,9 @@ public final class SourceFollower implements Agent, AutoCloseable {
                         Level.INFO,
                         "the standby follows again at revision " + machine.store().revision());
             }
-            String lackOfRoom =
-                    QuotaCheck.describe(
-                            machine.state().hasCopy()
-                                    ? machine.store().bytes()
-                                    : session.sourceBytes(),
-                            context.host().quotaBytes());
+            long bytes =
+                    machine.state().hasCopy() ? machine.store().bytes() : session.sourceBytes();
+            String lackOfRoom = context.describeLackOfRoom(bytes);
             if (progress.lackOfRoom.isEmpty() && !lackOfRoom.isEmpty()) {
                 LOG.log(Level.WARNING, lackOfRoom);
             }
