@@ -174,7 +174,8 @@ public record StandbyCommands(
     private String findMember() {
         List<String> endpoints = settings.endpoints();
         for (String endpoint : endpoints.subList(0, endpoints.size() - 1)) {
-            try (Client client = clients.apply(List.of(endpoint)).build()) {
+            try (Client client =
+                    clients.apply(List.of(endpoint)).timeout(settings.dialTimeout()).build()) {
                 var _ = client.members();
                 return endpoint;
             } catch (CallException _) {

@@ -241,6 +241,16 @@ final class RejoinCommandTest {
     }
 
     @Test
+    void rejoinsThroughTheFirstMemberThatResponds() {
+        assertThat(run(endpoint(standby), "promote").status()).isZero();
+        String endpoints = "127.0.0.1:" + FreePorts.free() + "," + endpoint(primary);
+
+        assertThat(run(endpoints, "rejoin", endpoint(standby)).text()).contains("is now a standby");
+
+        awaitFollowing(primary, standby);
+    }
+
+    @Test
     void switchesOverOnlyAtTheStandby() {
         assertThat(run(endpoint(primary), "switchover").text()).contains("is not a standby");
 

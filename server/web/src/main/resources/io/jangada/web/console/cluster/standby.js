@@ -53,13 +53,13 @@ function describe(standby) {
     case 'interrupted':
       return [html`This standby cannot follow ${other} at the moment.`, lag];
     case 'promoting':
-      return ['This standby is being promoted.', 'It fences its source and takes the last changes, and refuses writes until then.'];
+      return ['This standby is being promoted.', 'It fences its source and takes the last changes, and completes no write until then.'];
     case 'promoted':
       return [html`This cluster was promoted from a standby of ${other}, and reports a problem.`, ''];
     case 'fenced':
       return [html`This cluster is fenced, because ${other} takes over.`, 'It serves no client. Point the clients there, and then stop this cluster or let it rejoin.'];
     default:
-      return [html`This cluster is a standby, and is ${userText(standby.state, 40)} ${other}.`, `${lag} It refuses writes until it is promoted.`];
+      return [html`This cluster is a standby, and is ${userText(standby.state, 40)} ${other}.`, `${lag} Only its source changes its data until it is promoted.`];
   }
 }
 
