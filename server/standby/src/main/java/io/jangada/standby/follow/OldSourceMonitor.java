@@ -34,6 +34,7 @@ final class OldSourceMonitor {
     /** For how long no lease expires while the old source, or one of its members, is silent. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LEASE_RETRY = Duration.ofMillis(250);
     private static final int REPLACED_CLUSTER_VERSION = 5;
 
@@ -188,14 +189,22 @@ final class OldSourceMonitor {
 
     private CompletableFuture<Void> check(SessionLink link) {
         StandbyState state = link.state();
-        return link.ask(SourceConnection::position)
-                .thenCompose(position -> {
-                    if (position.clusterId() != state.mark().clusterId()) {
-                        throw StandbyException.failed("its endpoints lead to another cluster");
-                    }
-                    return link.askControl(SourceControl::describe)
-                            .thenCompose(source -> judge(link, state, position, source));
-                });
+        CompletableFuture<Position> asked = link.ask(SourceConnection::position);
+        if (link.equals(renewing)) {
+            // A member that hangs must give way to the next before the source counts as silent.
+            loop.schedule(
+                    READ_TIMEOUT.toNanos(),
+                    () ->
+                            asked.completeExceptionally(
+                                    StandbyException.failed("it has fallen silent")));
+        }
+        return asked.thenCompose(position -> {
+            if (position.clusterId() != state.mark().clusterId()) {
+                throw StandbyException.failed("its endpoints lead to another cluster");
+            }
+            return link.askControl(SourceControl::describe)
+                    .thenCompose(source -> judge(link, state, position, source));
+        });
     }
 
     private CompletableFuture<Void> judge(

@@ -349,6 +349,7 @@ final class HandoverTest {
                                 ports,
                                 0,
                                 "--follow=" + etcd.endpoint(),
+                                "--follow-forward",
                                 "--heartbeat-interval=100",
                                 "--election-timeout=1000");
                 TestMember two =
@@ -357,13 +358,15 @@ final class HandoverTest {
                                 ports,
                                 1,
                                 "--follow=" + etcd.endpoint(),
+                                "--follow-forward",
                                 "--heartbeat-interval=100",
                                 "--election-timeout=1000")) {
             long revision = put(etcd.channel(), "key");
             Await.until(() ->
                     one.replica().store().revision() == revision
                             && two.replica().store().revision() == revision);
-            // The leader's own watch is known to a follower only by asking.
+            var _ = writeUntilRefused((one.replica().isLeader() ? one : two).channel());
+            // A follower knows the leader's watch and forwarded puts only by asking.
             var standby =
                     StandbyGrpc.newBlockingStub((one.replica().isLeader() ? two : one).channel());
             assertThat(standby.status(measure).getDirectCalls()).isEmpty();
@@ -371,10 +374,12 @@ final class HandoverTest {
             var renewals = LeaseGrpc.newBlockingV2Stub(etcd.channel()).leaseKeepAlive();
             renewals.write(LeaseKeepAliveRequest.newBuilder().setID(1).build());
             renewals.read();
-            var _ = writeUntilRefused(etcd.channel());
+            assertThat(standby.status(measure).getDirectCalls()).isEqualTo("1 LeaseKeepAlive");
 
-            assertThat(standby.status(measure).getDirectCalls())
-                    .matches("1 LeaseKeepAlive, \\d+ Put");
+            var _ = writeUntilRefused(etcd.channel());
+            Await.until(
+                    "the direct puts",
+                    () -> standby.status(measure).getDirectCalls().endsWith(" Put"));
         }
     }
 
