@@ -23,13 +23,14 @@ public final class ClusterCopies {
      * Starts three members that follow {@code source}, and waits until all have copied it. They use
      * its certificates, if it has any.
      */
-    public static BenchCluster startStandby(BenchCluster source, Path directory)
+    public static BenchCluster startStandby(BenchCluster source, Path directory, String... more)
             throws IOException {
         String endpoints =
                 IntStream.range(0, source.size())
                         .mapToObj(source::clientUrl)
                         .collect(Collectors.joining(","));
-        List<String> flags = new ArrayList<>(List.of("--follow=" + endpoints));
+        List<String> flags = new ArrayList<>(List.of(more));
+        flags.add("--follow=" + endpoints);
         if (source.certificates != null) {
             flags.addAll(source.certificates.followFlags());
         }

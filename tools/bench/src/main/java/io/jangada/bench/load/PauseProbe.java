@@ -1,7 +1,6 @@
 package io.jangada.bench.load;
 
 import io.grpc.ManagedChannel;
-import io.grpc.StatusRuntimeException;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.bench.cluster.BenchCluster;
 
@@ -9,25 +8,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Puts to a source, and to its standby whenever the source refuses, until the standby accepts. */
+/** Sends one put after the other through a standby that forwards them, and times the slowest. */
 public final class PauseProbe implements AutoCloseable {
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final PutRequest PUT =
             PutRequest.newBuilder().setKey(BenchCluster.READY).build();
 
-    private final ManagedChannel source;
+    /** The first puts wait for each member's connection to the source, and load its classes. */
+    private static final int WARM_UP_PUTS = 100;
+
     private final ManagedChannel standby;
     private final CompletableFuture<Double> pauseMillis;
     private volatile boolean stopped;
 
-    /** Starts to send; throws unless the source takes a put. */
-    public PauseProbe(BenchCluster sourceCluster, BenchCluster standbyCluster) {
-        source = sourceCluster.channels.connectToAll();
-        standby = standbyCluster.channels.connectToAll();
-        // The first puts wait for the connections.
-        if (tryPut(standby) || !tryPut(source)) {
-            close();
-            throw new IllegalStateException("the source must take puts, and the standby none");
+    /** Starts to send; throws unless the standby takes puts. */
+    public PauseProbe(BenchCluster cluster) {
+        standby = cluster.channels.connectToAll();
+        for (int left = WARM_UP_PUTS; left > 0; left--) {
+            KvRequests.stub(standby).put(PUT);
         }
         pauseMillis =
                 CompletableFuture.supplyAsync(
@@ -35,36 +33,25 @@ public final class PauseProbe implements AutoCloseable {
     }
 
     private double measure() {
-        long acknowledgedNanos = System.nanoTime();
+        long longestNanos = 0;
         while (!stopped) {
-            if (tryPut(source)) {
-                acknowledgedNanos = System.nanoTime();
-            } else if (tryPut(standby)) {
-                break;
-            }
             LockSupport.parkNanos(INTERVAL_NANOS);
+            long startNanos = System.nanoTime();
+            KvRequests.stub(standby).put(PUT);
+            longestNanos = Math.max(longestNanos, System.nanoTime() - startNanos);
         }
-        return (System.nanoTime() - acknowledgedNanos) / 1e6;
+        return longestNanos / 1e6;
     }
 
-    private static boolean tryPut(ManagedChannel channel) {
-        try {
-            KvRequests.stub(channel).put(PUT);
-            return true;
-        } catch (StatusRuntimeException _) {
-            return false;
-        }
-    }
-
-    /** Waits for the standby's first put, and returns the milliseconds since the source's last. */
+    /** Returns the milliseconds that the slowest put has taken; throws if any put has failed. */
     public double finish() {
-        return pauseMillis.orTimeout(1, TimeUnit.MINUTES).join();
+        stopped = true;
+        return pauseMillis.join();
     }
 
     @Override
     public void close() {
         stopped = true;
-        source.shutdownNow();
         standby.shutdownNow();
     }
 }

@@ -122,7 +122,7 @@ public final class StandbyBench {
         }
     }
 
-    /** Returns the milliseconds for which no cluster takes a put during a planned promotion. */
+    /** Returns the milliseconds of the slowest put through a standby during its promotion. */
     public static double pause(Path directory, ServerProduct product, long keys)
             throws IOException, InterruptedException {
         try (var source = BenchCluster.start(product, directory, List.of())) {
@@ -133,8 +133,8 @@ public final class StandbyBench {
                 LeaseGrpc.newBlockingStub(source.control()).leaseGrant(grant);
             }
             Path standbyData = Files.createDirectory(directory.resolve("standby"));
-            try (var standby = ClusterCopies.startStandby(source, standbyData);
-                    var probe = new PauseProbe(source, standby)) {
+            try (var standby = ClusterCopies.startStandby(source, standbyData, "--follow-forward");
+                    var probe = new PauseProbe(standby)) {
                 BenchOutput.progress(runStandbyCommand(standby, "promote"));
                 double millis = probe.finish();
                 new StoreFiller(standby, VALUE_BYTES).verifySample(0, keys);
