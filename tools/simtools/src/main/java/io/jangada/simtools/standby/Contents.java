@@ -2,12 +2,15 @@ package io.jangada.simtools.standby;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Histories;
+import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.store.Store;
+
+import org.jspecify.annotations.Nullable;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +41,11 @@ record Contents(
 
     static List<KeyValue> keysOf(Store store) {
         return List.copyOf(((Result.RangeResult) store.range(Range.of(KeyRange.ALL))).kvs());
+    }
+
+    static @Nullable KeyValue get(Store store, Key key) {
+        var found = (Result.RangeResult) store.range(Range.of(KeyRange.of(key)));
+        return found.kvs().isEmpty() ? null : found.kvs().getFirst();
     }
 
     static Map<Long, Long> leaseTtlsOf(Store store) {

@@ -2,7 +2,10 @@ package io.jangada.simtools.standby;
 
 import io.jangada.database.Database;
 import io.jangada.kv.Histories;
+import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
+import io.jangada.standby.source.Forwarded;
+import io.jangada.standby.source.SourceRequest;
 import io.jangada.standby.source.StandbyException;
 
 import java.util.List;
@@ -64,6 +67,21 @@ final class EtcdModelConnection extends SimConnection {
         } else {
             source.waitingWatches.add(() -> awaitRevision(revision, watch));
         }
+    }
+
+    /** The connection may break before the write, and before its response. */
+    @Override
+    CompletableFuture<Forwarded> send(SourceRequest request) {
+        return ask(() -> source.serve(Caller.MEMBER, request))
+                .thenApply(reply -> {
+                    isClosed |= source.losesResponse();
+                    return requireOpen(() -> reply);
+                });
+    }
+
+    @Override
+    public CompletableFuture<Long> leaseSecondsLeft(long id) {
+        return ask(() -> source.leaseSecondsLeft(id));
     }
 
     @Override

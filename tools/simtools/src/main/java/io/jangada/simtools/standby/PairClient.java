@@ -4,11 +4,12 @@ import io.jangada.kv.Event;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Result;
+import io.jangada.kv.auth.Caller;
 import io.jangada.kv.store.Store;
-import io.jangada.node.Outcome;
-import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
 import io.jangada.simtools.operator.ResumedWatch;
+import io.jangada.standby.source.Forwarded;
+import io.jangada.standby.source.SourceRequest;
 import io.jangada.standby.state.StandbyState;
 
 import java.util.List;
@@ -53,26 +54,24 @@ final class PairClient {
         }
     }
 
-    /** Passes the server's gate by, as a request does that was admitted a moment earlier. */
     private void write(StandbyMember member) {
         if (!member.hasSource() || member.machine.isStandby()) {
-            var writer =
-                    new SourceWriter(
-                            member.machine::store, entry -> propose(member, entry), choice, "");
-            Runnable change = choice.happens(0.015) ? writer::compact : writer::write;
-            change.run();
+            new SourceWriter(member.machine::store, each -> send(member.agents(), each), choice, "")
+                    .change(0.015);
         }
     }
 
-    private void propose(StandbyMember member, Bytes command) {
+    private void send(MemberAgents member, SourceRequest request) {
+        var reply =
+                choice.happens(0.5)
+                        ? member.serve(Caller.MEMBER, request)
+                        : member.serveAsOwn(Caller.MEMBER, request);
         var _ =
-                member.propose(command)
-                        .thenAccept(outcome -> {
-                            if (outcome
-                                    instanceof Outcome.Applied<Result>(_, Result.PutResult put)) {
-                                pair.oracle.acknowledged.add(put.revision());
-                            }
-                        });
+                reply.thenAccept(outcome -> {
+                    if (outcome instanceof Forwarded.Answered(Result.PutResult put, _, _)) {
+                        pair.oracle.acknowledged.add(put.revision());
+                    }
+                });
     }
 
     private void resumeWatch(PairedCluster cluster, StandbyMember member) {

@@ -2,11 +2,15 @@ package io.jangada.simtools.standby;
 
 import io.jangada.database.Database;
 import io.jangada.database.StoreImage;
+import io.jangada.database.internal.timer.LeaseExpirer;
+import io.jangada.kv.auth.Caller;
 import io.jangada.raft.Bytes;
 import io.jangada.simtools.backup.StoreBytes;
 import io.jangada.standby.follow.Demotion;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.RejoinRequest;
+import io.jangada.standby.source.Forwarded;
+import io.jangada.standby.source.SourceRequest;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.Fence;
 
@@ -70,6 +74,16 @@ final class PairConnection extends SimConnection {
         } else {
             peer().afterNextBatch(() -> awaitRevision(revision, watch));
         }
+    }
+
+    @Override
+    CompletableFuture<Forwarded> send(SourceRequest request) {
+        return call(false, () -> peer().agents().serve(Caller.MEMBER, request));
+    }
+
+    @Override
+    public CompletableFuture<Long> leaseSecondsLeft(long id) {
+        return ask(() -> LeaseExpirer.GONE); // No client of the pair renews a lease.
     }
 
     @Override

@@ -9,8 +9,6 @@ import io.jangada.sim.internal.world.Setup;
 import io.jangada.sim.world.Cluster;
 import io.jangada.standby.source.SourceConnection;
 
-import org.jspecify.annotations.Nullable;
-
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
@@ -40,12 +38,6 @@ final class PairedCluster extends SimCluster {
 
     PairedCluster other() {
         return pair.clusters.get(equals(pair.clusters.getFirst()) ? 1 : 0);
-    }
-
-    /** Draws among the leaders, or else among all members. */
-    @Nullable StandbyMember drawLeader() {
-        List<StandbyMember> leaders = leaders();
-        return leaders.isEmpty() ? drawMember() : leaders.get(choice.below(leaders.size()));
     }
 
     @Override

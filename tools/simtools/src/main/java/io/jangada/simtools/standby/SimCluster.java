@@ -44,6 +44,9 @@ abstract class SimCluster extends ClientLoad implements Source {
     final Choice choice;
     final int pieceBytes;
 
+    /** Whether the members have {@code --follow-forward}. */
+    boolean forwards;
+
     /** The running processes. */
     final List<StandbyMember> members = new ArrayList<>();
 
@@ -57,6 +60,7 @@ abstract class SimCluster extends ClientLoad implements Source {
         world = simulation.withCommandBytesMax(COMMAND_BYTES_MAX).state();
         choice = world.choice("server processes");
         pieceBytes = (int) choice.spread(64, 8 << 10);
+        forwards = choice.happens(0.75);
     }
 
     /** Lets the member apply the command, and checks the result. */
@@ -85,6 +89,12 @@ abstract class SimCluster extends ClientLoad implements Source {
     /** The members that take themselves for the leader. */
     final List<StandbyMember> leaders() {
         return members.stream().filter(member -> member.leaderTerm() != 0).toList();
+    }
+
+    /** Draws among the leaders, or else among all members. */
+    final @Nullable StandbyMember drawLeader() {
+        List<StandbyMember> leaders = leaders();
+        return leaders.isEmpty() ? drawMember() : leaders.get(choice.below(leaders.size()));
     }
 
     final CompletableFuture<Void> promote(StandbyMember leader, PromotionMode mode) {

@@ -48,6 +48,8 @@ abstract class SimConnection implements SourceConnection, SourceControl {
     /** Runs {@code watch} once the process has this revision, or the connection has ended. */
     abstract void awaitRevision(long revision, Runnable watch);
 
+    abstract CompletableFuture<Forwarded> send(SourceRequest request);
+
     abstract boolean isEnded();
 
     abstract Database database();
@@ -141,18 +143,13 @@ abstract class SimConnection implements SourceConnection, SourceControl {
 
     @Override
     public CompletableFuture<String> findUnsafeMember() {
-        return ask(() -> "");
-    }
-
-    @Override
-    public CompletableFuture<Long> leaseSecondsLeft(long id) {
-        return ask(() -> -1L);
+        return ask(() -> quirks.opensBehindFence() ? "member a runs etcd 3.4" : "");
     }
 
     @Override
     public CompletableFuture<Forwarded> forward(SourceRequest request) {
-        return CompletableFuture.completedFuture(
-                new Forwarded.NotSent("this source takes only its own clients' writes"));
+        caller.require(caller.forwards, "MG8", "%s forwards without the setting", caller);
+        return send(request);
     }
 
     @Override

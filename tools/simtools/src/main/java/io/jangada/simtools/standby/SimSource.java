@@ -1,12 +1,20 @@
 package io.jangada.simtools.standby;
 
 import io.jangada.kv.Compact;
+import io.jangada.kv.Lease;
+import io.jangada.kv.LeaseGrant;
+import io.jangada.kv.Result;
+import io.jangada.kv.auth.Caller;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.SimRun;
+import io.jangada.standby.source.Forwarded;
+import io.jangada.standby.source.SourceRequest;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /**
  * The source behind the standby's endpoints: its clients, its outages, and at most one accident.
@@ -35,9 +43,11 @@ final class SimSource {
 
     private final long downloadNanosMax;
     private final long pauseNanos;
-    private final double compactions;
+    final double compactions;
     private final double failures;
     final List<Runnable> waitingWatches = new ArrayList<>();
+    private final Map<Long, Long> leaseDeadlines = new HashMap<>();
+    private final Runnable onChanged;
     private SourceWriter writer;
 
     /** Rises with each restart of the source, which breaks all connections. */
@@ -50,16 +60,20 @@ final class SimSource {
     /** Whether someone has cleared a standby's alarm, so that writes may have passed its fence. */
     boolean wasDisarmed;
 
-    SimSource(SimRun run) {
+    /**
+     * @param isCalm whether it has no faults, and gives the standby no reason for a second copy
+     */
+    SimSource(SimRun run, boolean isCalm, Runnable onChanged) {
         this.run = run;
+        this.onChanged = onChanged;
         choice = run.choice("source");
-        quirks = SourceQuirks.ofEtcd(choice);
+        quirks = isCalm ? SourceQuirks.NONE : SourceQuirks.ofEtcd(choice);
         pauseNanos = choice.spread(100_000_000, 1_500_000_000);
-        compactions = choice.logUniform(0.005, 0.3);
-        failures = choice.logUniform(0.0005, 0.02);
+        compactions = isCalm ? 0 : choice.logUniform(0.005, 0.3);
+        failures = isCalm ? 0 : choice.logUniform(0.0005, 0.02);
         lateStatusRate = choice.happens(0.3) ? 0.3 : 0;
-        downloadNanosMax = choice.happens(0.5) ? 8_000_000_000L : 1_000_000;
-        writer = new SourceWriter(original::store, original::apply, choice, "");
+        downloadNanosMax = !isCalm && choice.happens(0.5) ? 8_000_000_000L : 1_000_000;
+        writer = newWriter("");
         writer.writePermanentKey();
         for (long left = choice.spread(1, 60); left > 0; left--) {
             writer.write();
@@ -67,13 +81,59 @@ final class SimSource {
         act();
     }
 
+    private SourceWriter newWriter(String prefix) {
+        return new SourceWriter(current::store, each -> serve(Caller.MEMBER, each), choice, prefix);
+    }
+
+    /** Like etcd, it renews leases behind a fence. It never revokes one that has expired. */
+    Forwarded serve(Caller caller, SourceRequest request) {
+        if (request instanceof SourceRequest.LeaseQuery(_, long id)) {
+            Lease lease = current.store().lease(id);
+            long ttl = lease == null || leaseSecondsLeft(id) < 0 ? -1 : extend(id, lease.ttl());
+            return new Forwarded.Answered(new Result.Done(0), ttl, 0);
+        }
+        if (!current.fences.isEmpty()) {
+            return SourceStore.FENCED;
+        }
+        Result result = current.apply(SourceStore.encode(caller, request));
+        if (request instanceof SourceRequest.Write(LeaseGrant grant)) {
+            extend(grant.id(), grant.ttl());
+        }
+        onChanged.run();
+        wakeWatches();
+        return SourceStore.replyTo(request, result);
+    }
+
+    private long extend(long lease, long seconds) {
+        leaseDeadlines.put(lease, run.now() + seconds * SimCluster.SECOND_NANOS);
+        return seconds;
+    }
+
+    long leaseSecondsLeft(long id) {
+        long leftNanos = leaseDeadlines.getOrDefault(id, -1L) - run.now();
+        return Math.floorDiv(leftNanos, SimCluster.SECOND_NANOS);
+    }
+
     boolean isReplaced() {
         return !current.equals(original);
+    }
+
+    /** Whether a fence would let anyone turn its authentication off. */
+    boolean wouldOpen() {
+        return quirks.opensBehindFence() && current.database.auth().isEnabled();
     }
 
     /** Draws whether a call meets a fault. */
     boolean fails() {
         return !isHealed && choice.happens(failures);
+    }
+
+    boolean losesResponse() {
+        return hasFaults() && choice.happens(0.03);
+    }
+
+    private boolean hasFaults() {
+        return !isHealed && failures > 0;
     }
 
     long delayNanos() {
@@ -95,20 +155,14 @@ final class SimSource {
             current.term++;
             restart();
         }
-        boolean takesWrites = current.fences.isEmpty();
-        if (takesWrites && choice.happens(compactions / 2)) {
+        if (choice.happens(compactions / 2)) {
             // A watch that has everything else then meets the deletes of the compact revision.
             writer.apply(writer.transaction());
             writer.apply(new Compact(current.store().revision()));
-            wakeWatches();
-        } else if (takesWrites) {
+        } else {
             for (long left = choice.spread(1, 4); left > 0; left--) {
-                writer.write();
-                if (choice.happens(compactions)) {
-                    writer.compact();
-                }
+                writer.change(compactions);
             }
-            wakeWatches();
         }
         run.after(choice.between(0, 2 * pauseNanos), this::act);
     }
@@ -117,10 +171,10 @@ final class SimSource {
      * Raises an alarm. A retry may arrive much later, and an operator may clear the alarm by hand.
      */
     boolean raiseFence(SourceStore data, long id) {
-        if (!isHealed && choice.happens(0.2)) {
+        if (hasFaults() && choice.happens(0.2)) {
             run.after(choice.between(0, 5_000_000_000L), () -> data.fences.add(id));
         }
-        if (!isHealed && choice.happens(0.25)) {
+        if (hasFaults() && choice.happens(0.25)) {
             run.after(choice.spread(1_000_000, 3_000_000_000L), () -> disarm(data));
         }
         return data.fences.add(id);
@@ -132,7 +186,6 @@ final class SimSource {
             wasDisarmed = true;
             data.fences.clear();
             writer.write();
-            wakeWatches();
         }
     }
 
@@ -150,10 +203,8 @@ final class SimSource {
     /** Ends the faults, and the writes with a change that no watch carries. */
     void heal() {
         isHealed = true;
-        downUntilNanos = 0;
-        if (current.fences.isEmpty()) {
-            writer.changePassword();
-        }
+        downUntilNanos = Math.min(downUntilNanos, run.now());
+        writer.changePassword();
     }
 
     void suffer(Accident accident) {
@@ -169,7 +220,8 @@ final class SimSource {
             original.commands.subList(0, original.commands.size() - lost).forEach(next::apply);
         }
         current = next;
-        writer = new SourceWriter(next::store, next::apply, choice, "other/");
+        restart();
+        writer = newWriter("other/");
         writer.writePermanentKey();
         boolean compacts =
                 accident == Accident.RESTORE_WITH_BUMP || accident == Accident.COMPACTED_TWIN;
@@ -181,6 +233,5 @@ final class SimSource {
         if (compacts) {
             writer.apply(new Compact(next.store().revision()));
         }
-        restart();
     }
 }

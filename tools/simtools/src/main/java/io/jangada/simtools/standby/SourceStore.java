@@ -1,14 +1,21 @@
 package io.jangada.simtools.standby;
 
+import io.jangada.database.Commands;
 import io.jangada.database.Database;
 import io.jangada.database.internal.snapshot.StoreSnapshotWriter;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Lease;
+import io.jangada.kv.LeaseGrant;
+import io.jangada.kv.Refusal;
 import io.jangada.kv.Result;
+import io.jangada.kv.auth.AuthCommand;
+import io.jangada.kv.auth.Caller;
 import io.jangada.kv.store.Store;
 import io.jangada.kv.store.StoreSnapshot;
 import io.jangada.kv.store.StoreSnapshotHeader;
 import io.jangada.raft.Bytes;
+import io.jangada.standby.source.Forwarded;
+import io.jangada.standby.source.SourceRequest;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +26,8 @@ import java.util.TreeSet;
 
 /** The data and the log position of one source, with all that it has ever held. */
 final class SourceStore {
+    static final Forwarded FENCED = new Forwarded.Rejected(0, "it takes no writes", true);
+
     /** The IDs of its alarms. While it has one, it takes no writes. */
     final SortedSet<Long> fences = new TreeSet<>();
 
@@ -40,6 +49,22 @@ final class SourceStore {
         this.index = index;
         database.clusterVersionRaised(Database.WRITE_ORDER_CLUSTER_VERSION);
         history.add(Contents.of(database));
+    }
+
+    static Bytes encode(Caller caller, SourceRequest request) {
+        return request instanceof SourceRequest.ChangeUsers(AuthCommand change, _)
+                ? Commands.withCaller(caller, Commands.encode(change))
+                : Commands.encode(
+                        caller, ((SourceRequest.Write) request).command(), Long.MAX_VALUE);
+    }
+
+    static Forwarded replyTo(SourceRequest request, Result result) {
+        long ttl = request instanceof SourceRequest.Write(LeaseGrant grant) ? grant.ttl() : 0;
+        return switch (result) {
+            case Result.Answer answer -> new Forwarded.Answered(answer, 0, ttl);
+            case Refusal.READ_ONLY -> FENCED;
+            case Refusal refusal -> new Forwarded.Rejected(0, refusal.name(), false);
+        };
     }
 
     Store store() {

@@ -1,6 +1,7 @@
 package io.jangada.simtools.standby;
 
-import io.jangada.database.Commands;
+import com.google.protobuf.Empty;
+
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
@@ -15,11 +16,10 @@ import io.jangada.kv.Txn;
 import io.jangada.kv.Value;
 import io.jangada.kv.auth.AuthCommand;
 import io.jangada.kv.auth.AuthStore;
-import io.jangada.kv.auth.Caller;
 import io.jangada.kv.auth.Permission;
 import io.jangada.kv.store.Store;
-import io.jangada.raft.Bytes;
 import io.jangada.sim.chance.Choice;
+import io.jangada.standby.source.SourceRequest;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +29,15 @@ import java.util.function.Supplier;
 /**
  * Draws changes of keys, leases and users.
  *
- * @param log takes the commands, which have root's rights
+ * @param log takes the requests, which need root's rights
  * @param prefix starts the name of each key, user and role
  */
-record SourceWriter(Supplier<Store> store, Consumer<Bytes> log, Choice choice, String prefix) {
+record SourceWriter(
+        Supplier<Store> store, Consumer<SourceRequest> log, Choice choice, String prefix) {
+    /** It leaves the leases from this ID on to other clients. */
+    static final long LEASE_IDS = Integer.MAX_VALUE;
+
+    private static final String CLIENT = MigratingClient.USER.name();
     private static final int KEYS = 12;
     private static final int BULK_KEYS_MAX = 80;
 
@@ -42,18 +47,22 @@ record SourceWriter(Supplier<Store> store, Consumer<Bytes> log, Choice choice, S
         apply(new AuthCommand.AddUser(prefix + "admin", "hash"));
         apply(new AuthCommand.AddUser(AuthStore.ROOT, "hash"));
         apply(new AuthCommand.GrantRole(AuthStore.ROOT, AuthStore.ROOT));
+        apply(new AuthCommand.AddUser(CLIENT, "hash"));
+        apply(new AuthCommand.AddRole(CLIENT));
+        apply(new AuthCommand.GrantRole(CLIENT, CLIENT));
+        apply(grant(CLIENT, MigratingClient.KEYS));
     }
 
     void apply(Command command) {
-        log.accept(Commands.encode(Caller.MEMBER, command, Long.MAX_VALUE));
+        log.accept(new SourceRequest.Write(command));
     }
 
     void apply(AuthCommand command) {
-        log.accept(Commands.withCaller(Caller.MEMBER, Commands.encode(command)));
+        log.accept(new SourceRequest.ChangeUsers(command, Empty.getDefaultInstance()));
     }
 
     private long number() {
-        return choice.between(1, Integer.MAX_VALUE);
+        return choice.between(1, LEASE_IDS);
     }
 
     void write() {
@@ -70,8 +79,16 @@ record SourceWriter(Supplier<Store> store, Consumer<Bytes> log, Choice choice, S
         }
     }
 
+    /** Writes, and compacts now and then. */
+    void change(double compactions) {
+        write();
+        if (choice.happens(compactions)) {
+            compact();
+        }
+    }
+
     /** Compacts at the head in half of the calls. */
-    void compact() {
+    private void compact() {
         long behind = choice.happens(0.5) ? 0 : choice.spread(1, 40);
         apply(new Compact(Math.max(1, store.get().revision() - behind)));
     }
@@ -138,14 +155,20 @@ record SourceWriter(Supplier<Store> store, Consumer<Bytes> log, Choice choice, S
     }
 
     private long lease() {
-        List<Lease> leases = store.get().leases();
+        List<Lease> leases =
+                store.get().leases().stream().filter(each -> each.id() < LEASE_IDS).toList();
         return leases.isEmpty() ? 0 : leases.get(choice.below(leases.size())).id();
+    }
+
+    private static AuthCommand grant(String role, KeyRange keys) {
+        return new AuthCommand.GrantPermission(
+                role, new Permission(keys, Permission.Type.READWRITE));
     }
 
     private AuthCommand authChange() {
         String user = prefix + "user" + choice.below(2);
         String role = prefix + "role";
-        return switch (choice.below(14)) {
+        return switch (choice.below(19)) {
             case 0, 1 -> new AuthCommand.AddUser(user, "hash" + number());
             case 2 -> new AuthCommand.DeleteUser(user);
             case 3 -> new AuthCommand.AddRole(role);
@@ -154,11 +177,9 @@ record SourceWriter(Supplier<Store> store, Consumer<Bytes> log, Choice choice, S
             case 8 -> new AuthCommand.RevokePermission(role, KeyRange.of(key(choice.below(3))));
             case 9, 10 -> new AuthCommand.Enable();
             case 11 -> new AuthCommand.Disable();
-            case 5, 12 ->
-                    new AuthCommand.GrantPermission(
-                            role,
-                            new Permission(
-                                    KeyRange.of(key(choice.below(3))), Permission.Type.READWRITE));
+            case 5, 12 -> grant(role, KeyRange.of(key(choice.below(3))));
+            case 14, 15 -> new AuthCommand.RevokePermission(CLIENT, MigratingClient.KEYS);
+            case 16, 17, 18 -> grant(CLIENT, MigratingClient.KEYS);
             default -> new AuthCommand.ChangePassword(user, "hash" + number());
         };
     }

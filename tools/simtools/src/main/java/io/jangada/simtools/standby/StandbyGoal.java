@@ -56,7 +56,7 @@ final class StandbyGoal implements HealingGoal {
                             : members.stream().allMatch(this::hasCaughtUp)
                                     && load.source.original.fences.isEmpty();
             if (isSettled && isAttemptDue()) {
-                load.promote(isReplaced || forces);
+                load.promote(isReplaced || forces || load.source.wouldOpen());
             }
             String awaited =
                     isSettled
@@ -76,24 +76,21 @@ final class StandbyGoal implements HealingGoal {
         if (members.stream().anyMatch(member -> member.machine.state().phase() != Phase.PROMOTED)) {
             return "all members are promoted";
         }
-        if (!isReplaced
-                && load.leaders().stream().noneMatch(this::isDayAfterPromotion)
-                && !members.stream().allMatch(this::reportsLateWrites)) {
+        if (!isReplaced && !members.stream().allMatch(this::reportsLateWrites)) {
             return "the promoted cluster reports the old source's revision %d: %s"
                     .formatted(
                             load.source.original.store().revision(),
                             members.stream().map(member -> member.follower().status()).toList());
         }
+        if (!isReplaced
+                && !members.getFirst().machine.state().promotion().isForced()
+                && load.source.original.fences.isEmpty()
+                && !load.source.wouldOpen()) {
+            return "the fence that was lifted is raised again";
+        }
         return members.stream().anyMatch(load.oracle::hasPieces)
                 ? "no piece of a transfer is left"
                 : null;
-    }
-
-    /** A promoted cluster watches its old source for a day, by its leader's clock. */
-    private boolean isDayAfterPromotion(StandbyMember leader) {
-        long nowMillis = load.wallClock(leader.process()).toEpochMilli();
-        return nowMillis - leader.machine.state().promotion().timeMillis()
-                >= Duration.ofDays(1).toMillis();
     }
 
     private boolean reportsLateWrites(StandbyMember member) {

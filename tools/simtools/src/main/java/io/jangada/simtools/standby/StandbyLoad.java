@@ -19,6 +19,7 @@ import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.source.SourceConnection;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A standby of the imitated etcd, with its clients and its operator. One object serves one run. */
@@ -28,22 +29,51 @@ public final class StandbyLoad extends SimCluster {
     /** Each accident happens to one of this many consecutive seeds. */
     private static final int SEEDS_PER_ACCIDENT = 13;
 
+    /** Of those seeds, the ones from this place on have no faults at all. */
+    private static final int FIRST_CALM_PLACE = 11;
+
+    private static final int CLIENTS = 3;
+
+    private final List<MigratingClient> clients = new ArrayList<>();
+    private final int place;
     final SimSource source;
     final StandbyOracle oracle;
     boolean hasWritten;
 
-    private StandbyLoad(long seed, Scene scene) {
+    private StandbyLoad(long seed) {
+        int place = Math.floorMod(seed, SEEDS_PER_ACCIDENT);
+        Family family = place >= FIRST_CALM_PLACE ? Family.CALM : Family.MIX;
+        Scene scene = SceneGenerator.scene(family, seed, FAULT_PHASE_NANOS);
         super(seed, scene.setup(), scene.troubles(), 3, "standby:2379");
-        source = new SimSource(world);
+        this.place = place;
+        forwards |= isCalm();
+        source = new SimSource(world, isCalm(), this::onSourceChanged);
         oracle = new StandbyOracle(this);
     }
 
     /** Returns the run of a standby and its source for this seed, not yet started. */
     public static World<Result> world(long seed) {
-        var load = new StandbyLoad(seed, SceneGenerator.scene(Family.MIX, seed, FAULT_PHASE_NANOS));
+        StandbyLoad load = new StandbyLoad(seed);
         return load.simulation
                 .withDurableMachines(load::storage)
                 .withHealingGoal(new StandbyGoal(load));
+    }
+
+    /** Whether there has been no fault so far. The healing phase may stop members. */
+    boolean isCalm() {
+        return place >= FIRST_CALM_PLACE && world.isFaultPhase();
+    }
+
+    /** Whether the promoted cluster must have each lease that is still renewed, here or there. */
+    boolean keepsLeases(boolean isRenewedHere) {
+        return world.areLeaseReadsSafe()
+                && oracle.hasLostNothing
+                && (isRenewedHere
+                        || (!source.wasDisarmed && source.downUntilNanos < oracle.promotedNanos));
+    }
+
+    private void onSourceChanged() {
+        clients.forEach(client -> client.observe(source.original.store(), true));
     }
 
     @Override
@@ -58,7 +88,11 @@ public final class StandbyLoad extends SimCluster {
 
     @Override
     Result apply(StandbyMember member, long index, Bytes command) {
-        return oracle.apply(member, index, command);
+        Result result = oracle.apply(member, index, command);
+        if (!member.machine.isStandby()) {
+            clients.forEach(client -> client.observe(member.machine.store(), false));
+        }
+        return result;
     }
 
     /** The hosts' clocks differ by days. */
@@ -75,14 +109,20 @@ public final class StandbyLoad extends SimCluster {
     @Override
     public void start(Cluster<Result> cluster) {
         runClient();
-        int place = Math.floorMod(world.seed(), SEEDS_PER_ACCIDENT);
+        for (int number = 0; number < CLIENTS; number++) {
+            // The operator forgets the first client at the source.
+            long movesAtNanos =
+                    number == 0 ? Long.MAX_VALUE : choice.between(0, FAULT_PHASE_NANOS / 2);
+            clients.add(new MigratingClient(this, number, movesAtNanos));
+            clients.getLast().act();
+        }
         List<SimSource.Accident> accidents = List.of(SimSource.Accident.values());
         if (place < accidents.size()) {
             world.after(
                     choice.between(0, FAULT_PHASE_NANOS * 3 / 4),
                     () -> replaceSource(accidents.get(place)));
         }
-        for (int left = choice.below(3); left > 0; left--) {
+        for (int left = choice.below(3) + (isCalm() ? 1 : 0); left > 0; left--) {
             world.after(
                     choice.between(FAULT_PHASE_NANOS / 2, FAULT_PHASE_NANOS), this::tryPromotion);
         }
@@ -102,7 +142,7 @@ public final class StandbyLoad extends SimCluster {
     /** The source's writers never stop. */
     private void tryPromotion() {
         if (!isStopped()) {
-            promote(choice.happens(0.15));
+            promote(!isCalm() && choice.happens(0.15));
             if (choice.happens(0.5)) {
                 world.after(choice.spread(50_000_000, 2 * SECOND_NANOS), this::cancelPromotion);
             }
@@ -118,7 +158,7 @@ public final class StandbyLoad extends SimCluster {
     void promote(boolean force) {
         for (StandbyMember leader : leaders()) {
             oracle.onRequested(
-                    promote(leader, force ? PromotionMode.FORCED : PromotionMode.PLANNED));
+                    leader, promote(leader, force ? PromotionMode.FORCED : PromotionMode.PLANNED));
         }
     }
 
@@ -128,10 +168,6 @@ public final class StandbyLoad extends SimCluster {
         }
         if (oracle.isClaimed) {
             write();
-        }
-        StandbyMember member = drawMember();
-        if (member != null && member.machine.isStandby() && member.machine.state().hasCopy()) {
-            read(member);
         }
         world.after(choice.between(0, SECOND_NANOS), this::runClient);
     }
@@ -153,21 +189,6 @@ public final class StandbyLoad extends SimCluster {
             hasWritten |= !(result instanceof Refusal);
             require(!hasWritten || oracle.isPromoted, "SB1", "a standby has taken a client's put");
         }
-    }
-
-    private void read(StandbyMember member) {
-        long acknowledged = source.original.store().revision();
-        member.barrier()
-                .await(failure -> {
-                    count("read " + (failure == null ? "passed" : "failed at") + " the barrier");
-                    long revision = member.machine.store().revision();
-                    require(
-                            failure != null || source.isReplaced() || revision >= acknowledged,
-                            "SB3",
-                            "a linearizable read sees revision %d, but the source had %d",
-                            revision,
-                            acknowledged);
-                });
     }
 
     @Override

@@ -7,46 +7,31 @@ import io.jangada.node.Outcome;
 import io.jangada.node.ReadMode;
 import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.member.Member;
-import io.jangada.node.internal.runtime.Agent;
 import io.jangada.raft.Bytes;
 import io.jangada.raft.Standing;
-import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.simtools.load.EngineDatabase;
-import io.jangada.simtools.load.SimThread;
-import io.jangada.standby.follow.FollowContext;
 import io.jangada.standby.follow.SourceFollower;
-import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.follow.StandbyHost;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.state.StandbyMachine;
 
 import org.jspecify.annotations.Nullable;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** One process of a member of a {@link SimCluster}, assembled as the server does it. */
+/** One process of a member of a {@link SimCluster}. */
 final class StandbyMember implements EngineDatabase.Checker, StandbyHost {
-    /** Longer than any run, so that a missing wake-up shows. */
-    private static final long IDLE_NANOS_MAX = Duration.ofDays(1).toNanos();
-
-    /** What runs beside the member. */
-    private record Agents(
-            HostProcess<Result> process,
-            SimThread followerThread,
-            SourceFollower follower,
-            SourceReadBarrier barrier) {}
-
     final DurableDatabase database;
     final StandbyMachine machine;
     private final SimCluster cluster;
     private final BackupShadow backup;
     private final List<Runnable> waitingWatches = new ArrayList<>();
-    private @Nullable Agents agents;
+    private @Nullable HostProcess<Result> process;
+    private @Nullable MemberAgents agents;
 
     StandbyMember(SimCluster cluster, DurableDatabase database) {
         this.cluster = cluster;
@@ -56,24 +41,10 @@ final class StandbyMember implements EngineDatabase.Checker, StandbyHost {
     }
 
     @Override
-    public void onStarted(HostProcess<Result> process) {
-        Choice choice = cluster.choice;
-        var context =
-                new FollowContext(
-                        this,
-                        machine,
-                        cluster,
-                        process::clockNanos,
-                        () -> cluster.wallClock(process),
-                        choice::bits,
-                        cluster.pieceBytes);
-        var followerThread = new SimThread(process, choice, () -> doWork(follower()));
-        var barrierThread = new SimThread(process, choice, () -> doWork(barrier()));
-        var follower = new SourceFollower(context, followerThread::wake);
-        var barrier = new SourceReadBarrier(context, barrierThread::wake);
-        agents = new Agents(process, followerThread, follower, barrier);
+    public void onStarted(HostProcess<Result> started) {
+        process = started;
+        agents = new MemberAgents(cluster, this, started);
         cluster.members.add(this);
-        followerThread.wake();
     }
 
     @Override
@@ -81,20 +52,16 @@ final class StandbyMember implements EngineDatabase.Checker, StandbyHost {
         cluster.members.remove(this);
     }
 
-    private static long doWork(Agent agent) {
-        return agent.doWork() ? 0 : agent.patience(IDLE_NANOS_MAX);
+    HostProcess<Result> process() {
+        return Objects.requireNonNull(process);
     }
 
-    HostProcess<Result> process() {
-        return Objects.requireNonNull(agents).process;
+    MemberAgents agents() {
+        return Objects.requireNonNull(agents);
     }
 
     SourceFollower follower() {
-        return Objects.requireNonNull(agents).follower;
-    }
-
-    SourceReadBarrier barrier() {
-        return Objects.requireNonNull(agents).barrier;
+        return agents().follower;
     }
 
     Member<Result> member() {
@@ -141,7 +108,7 @@ final class StandbyMember implements EngineDatabase.Checker, StandbyHost {
                     requireCopy();
                     var failure = new CompletableFuture<@Nullable String>();
                     if (hasSource()) {
-                        barrier().await(failure::complete);
+                        agents().barrier.await(failure::complete);
                     } else {
                         failure.complete(null);
                     }
@@ -150,12 +117,18 @@ final class StandbyMember implements EngineDatabase.Checker, StandbyHost {
     }
 
     private CompletableFuture<Void> resume(@Nullable String failure) {
-        CompletableFuture<Void> resumed = new CompletableFuture<>();
-        execute(
-                failure == null
-                        ? () -> resumed.complete(null)
-                        : () -> resumed.completeExceptionally(StandbyException.failed(failure)));
-        return resumed;
+        return after(1).thenRun(() -> {
+            if (failure != null) {
+                throw StandbyException.failed(failure);
+            }
+        });
+    }
+
+    /** Completes in this process, unless that ends first. */
+    CompletableFuture<Void> after(long nanos) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        process().after(nanos, () -> over.complete(null));
+        return over;
     }
 
     @Override
@@ -175,8 +148,7 @@ final class StandbyMember implements EngineDatabase.Checker, StandbyHost {
     @Override
     public void applied(long index) {
         if (agents != null) {
-            agents.followerThread.wake();
-            agents.barrier.onApplied();
+            agents.onApplied();
         }
         waitingWatches.forEach(this::execute);
         waitingWatches.clear();

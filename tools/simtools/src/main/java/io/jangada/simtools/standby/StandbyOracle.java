@@ -7,6 +7,7 @@ import io.jangada.kv.Result;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.store.Store;
+import io.jangada.node.ClusterVersion;
 import io.jangada.raft.Bytes;
 import io.jangada.simtools.operator.ResumedWatch;
 import io.jangada.standby.state.Promotion;
@@ -26,7 +27,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
-/** Compares the members of the standby with the original source after each command: SB1 to SB8. */
+/**
+ * Compares the members of the standby with the original source after each command: SB1 to SB8, MG7
+ * and MG9.
+ */
 final class StandbyOracle {
     private final StandbyLoad load;
     private final SimSource source;
@@ -43,9 +47,14 @@ final class StandbyOracle {
     private final Map<Store, Long> checkedRevisions = new HashMap<>();
 
     private long countedIndex;
+    private boolean mayJumpByClock;
     boolean isClaimed;
     boolean hasCopy;
     boolean isPromoted;
+    long promotedNanos;
+
+    /** Whether the promotion was planned, and its fence has held until then. */
+    boolean hasLostNothing;
 
     StandbyOracle(StandbyLoad load) {
         this.load = load;
@@ -53,7 +62,8 @@ final class StandbyOracle {
         this.original = source.original;
     }
 
-    void onRequested(CompletableFuture<Void> promotion) {
+    void onRequested(StandbyMember leader, CompletableFuture<Void> promotion) {
+        mayJumpByClock |= leader.clusterVersion() < ClusterVersion.LATEST;
         requestedAtChanges.put(promotion, original.history.size() - 1);
     }
 
@@ -212,6 +222,8 @@ final class StandbyOracle {
                 store.histories());
         if (!isPromoted) {
             isPromoted = true;
+            promotedNanos = load.world.now();
+            hasLostNothing = !promotion.isForced() && !source.wasDisarmed;
             load.count(promotion.isForced() ? "forced promotion" : "planned promotion");
             if (!promotion.isForced()) {
                 checkNothingLost(promotion.lastRevision(), Contents.of(member.database));
@@ -227,6 +239,15 @@ final class StandbyOracle {
             load.world.report("SB4", "a promotion that was refused or cancelled has taken effect");
             return;
         }
+        load.require(
+                mayJumpByClock || held.revision() < Integer.MAX_VALUE,
+                "MG7",
+                "a planned promotion continues at revision %d",
+                held.revision());
+        load.require(
+                source.wasDisarmed || !source.wouldOpen(),
+                "MG9",
+                "a planned promotion has opened the source's authentication");
         int first = requestedAtChanges.getOrDefault(load.requests.getFirst().response(), 0);
         List<Contents> since = original.history.subList(first, original.history.size());
         Contents last = since.getLast();

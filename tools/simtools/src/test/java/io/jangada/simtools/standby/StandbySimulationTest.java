@@ -27,6 +27,11 @@ final class StandbySimulationTest {
                                 "watch given up for a copy",
                                 "deletes dropped from a watch",
                                 "read passed the barrier",
+                                "put acknowledged by the standby",
+                                "put denied by the standby",
+                                "request waited for a promotion",
+                                "lease kept by renewals",
+                                "lease kept for a forgotten client",
                                 "planned promotion",
                                 "forced promotion"))
                 .allMatch(count -> total.of(count) > 0);

@@ -1,25 +1,17 @@
 package io.jangada.simtools.load.database;
 
-import io.jangada.database.consistency.StoreTrust;
 import io.jangada.database.internal.timer.AutoCompaction;
-import io.jangada.database.internal.timer.LeaseExpirer;
-import io.jangada.database.internal.timer.LeaseExpirer.LeaseQuery;
 import io.jangada.database.internal.timer.LeaseTimer;
-import io.jangada.database.internal.timer.TimerHost;
 import io.jangada.kv.Command;
 import io.jangada.kv.Result;
 import io.jangada.kv.auth.Caller;
 import io.jangada.kv.store.Store;
 import io.jangada.node.Outcome;
-import io.jangada.node.ReadMode;
-import io.jangada.node.ReadOutcome;
 import io.jangada.node.internal.runtime.Agent;
-import io.jangada.raft.Status;
 import io.jangada.sim.chance.Choice;
 import io.jangada.sim.internal.cluster.HostProcess;
 import io.jangada.simtools.load.SimThread;
-
-import org.jspecify.annotations.Nullable;
+import io.jangada.simtools.load.SimTimerHost;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +24,7 @@ import java.util.function.Consumer;
  * then their thread stalls between a decision and its proposal, which may then arrive under another
  * leader.
  */
-final class MemberTimers implements TimerHost {
+final class MemberTimers extends SimTimerHost {
     private static final double STALLS = 0.05;
     private static final long STALL_MAX_NANOS = 3_000_000_000L;
 
@@ -40,7 +32,6 @@ final class MemberTimers implements TimerHost {
     private static final long IDLE_MAX_NANOS = Duration.ofDays(1).toNanos();
 
     private final ClusterTimers cluster;
-    private final HostProcess<Result> process;
     private final CheckedReplica replica;
     private final Choice choice;
     private final LeaseTimer leases;
@@ -55,8 +46,8 @@ final class MemberTimers implements TimerHost {
             CheckedReplica replica,
             Choice choice,
             Duration retention) {
+        super(process);
         this.cluster = cluster;
-        this.process = process;
         this.replica = replica;
         this.choice = choice;
         lastReading = process.clockNanos();
@@ -89,15 +80,8 @@ final class MemberTimers implements TimerHost {
         return compaction.patience(leases.patience(IDLE_MAX_NANOS));
     }
 
-    /**
-     * Completes with the promised seconds, {@link LeaseExpirer#GONE} or {@link LeaseExpirer#RETRY}.
-     */
     CompletableFuture<Long> renew(long lease) {
-        CompletableFuture<Long> seconds = new CompletableFuture<>();
-        Consumer<long @Nullable []> respond =
-                results -> seconds.complete(results == null ? LeaseExpirer.RETRY : results[0]);
-        leases.schedule(0, () -> leases.query(List.of(new LeaseQuery(true, lease)), respond));
-        return seconds;
+        return renew(leases, lease);
     }
 
     @Override
@@ -121,36 +105,7 @@ final class MemberTimers implements TimerHost {
     }
 
     @Override
-    public Status status() {
-        return process.member().status();
-    }
-
-    @Override
-    public StoreTrust trust() {
-        return StoreTrust.TRUSTED;
-    }
-
-    @Override
-    public int clusterVersion() {
-        return process.member().clusterVersion();
-    }
-
-    @Override
     public Store store() {
         return replica.store();
-    }
-
-    @Override
-    public void confirmLeadership(Consumer<Boolean> callback) {
-        var _ =
-                process.member()
-                        .read(ReadMode.READ_INDEX)
-                        .thenApply(outcome -> outcome instanceof ReadOutcome.Ready && isLeader())
-                        .thenAccept(callback);
-    }
-
-    @Override
-    public void confirmLeadershipWithoutApply(Consumer<Boolean> callback) {
-        var _ = process.member().confirmLeadership().thenAccept(callback);
     }
 }
