@@ -96,13 +96,15 @@ public final class RevertCommand {
         var planner = new RevertPlanner(client, printer, totals, plan);
         String from = options.from();
         if (from == null) {
-            String time = options.toTime();
+            String time = options.toRevision() == 0 ? options.toTime() : null;
             String name = time == null ? "--to-revision" : "that time's revision";
             long revision = time == null ? options.toRevision() : revisionAt(client, time);
             if (StorePairs.resolve(name, revision, cluster) > base) {
                 throw new CommandException(
                         "%s %d is after --base-revision %d".formatted(name, revision, base));
             }
+            // Another member may have sampled another revision for that time.
+            pinFlags += time == null ? "" : " --to-revision " + revision;
             var target = pairsAt(client, name, revision, "read it from a backup with --from");
             printer.start(base, revision);
             planner.run(keys, current, target);

@@ -65,7 +65,7 @@ record RevertOptions(
                         flags.isEnabled("--detach-leases"),
                         positive(flags, "--max-txn-ops", TXN_OPS_DEFAULT),
                         positive(flags, "--max-txn-bytes", TXN_BYTES_DEFAULT));
-        if (options.toTime != null && options.toRevision != 0) {
+        if (options.from != null && options.toTime != null && options.toRevision != 0) {
             throw new CommandException("give either --to-time or --to-revision, not both");
         }
         if (options.from == null && options.keyFile != null) {

@@ -76,6 +76,10 @@ final class RevertTest {
             Await.until(() -> Instant.now().getEpochSecond() > seen.getEpochSecond());
             cases.put("p/a", "bad");
 
+            assertThat(cases.revert(flag.get()).out())
+                    .contains(" --to-revision " + good + " --yes");
+            assertThat(cases.revert("--to-time 2020-01-31T12:00:00Z --to-revision " + good).out())
+                    .contains("1 to update");
             assertThat(cases.revert("--yes " + flag.get()).exit()).isZero();
             assertThat(cases.keys()).containsExactly(entry("p/a", "good"));
         }
