@@ -61,6 +61,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 
 /** Promotions, switchovers and rejoins, between members and from a real etcd. */
 @Tag("long")
@@ -303,7 +304,7 @@ final class HandoverTest {
         try {
             while (call.write(LeaseKeepAliveRequest.newBuilder().setID(id).build())
                     && call.read() != null) {
-                Thread.sleep(100); // A client's pace.
+                LockSupport.parkNanos(100_000_000); // A client's pace.
             }
         } catch (StatusException | InterruptedException _) {
             // etcd has stopped.
