@@ -20,7 +20,6 @@ import io.jangada.standby.etcd.SourceSettings;
 import io.jangada.standby.follow.FollowContext;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceForwarder;
-import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.follow.StandbyHost;
 import io.jangada.standby.source.Source;
 import io.jangada.standby.state.StandbyMachine;
@@ -81,7 +80,6 @@ final class StandbyParts {
     private final Stop stop;
     private final long startMillis = System.currentTimeMillis();
     private final StandbyMachine machine;
-    private final SourceReadBarrier barrier;
     private final SourceForwarder forwarder;
     private final BackgroundJobs.Slot followerSlot;
 
@@ -109,18 +107,12 @@ final class StandbyParts {
                         new SecureRandom()::nextLong,
                         FollowContext.PIECE_BYTES);
         followerSlot = background.newBlockingSlot("following the standby's source");
-        BackgroundJobs.Slot barrierSlot = background.newSlot("confirming reads with the source");
         SourceFollower follower = new SourceFollower(context, followerSlot::wake);
-        barrier = new SourceReadBarrier(context, barrierSlot::wake);
-        replica.standby().connect(follower, barrier);
         followerSlot.start(follower);
-        barrierSlot.start(barrier);
         BackgroundJobs.Slot forwarderSlot = background.newSlot("forwarding to the source");
         forwarder = new SourceForwarder(context, peers, forwarderSlot::wake);
-        if (config.followForward()) {
-            replica.standby().forwardThrough(forwarder);
-            forwarderSlot.start(forwarder);
-        }
+        replica.standby().connect(follower, forwarder, config.followForward());
+        forwarderSlot.start(forwarder);
     }
 
     static EtcdSource openSource(ServerConfig config, MemberState state) throws StartupException {
@@ -139,7 +131,6 @@ final class StandbyParts {
 
     /** Called on the apply thread after each batch. */
     void onApplied() {
-        barrier.onApplied();
         forwarder.onApplied();
         StandbyState now = machine.state();
         if (now.phase() != before.phase()) {

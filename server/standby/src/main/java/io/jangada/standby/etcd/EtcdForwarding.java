@@ -1,5 +1,13 @@
 package io.jangada.standby.etcd;
 
+import io.grpc.MethodDescriptor.ReflectableMarshaller;
+import io.grpc.ServiceDescriptor;
+import java.util.Objects;
+import java.util.HashMap;
+import java.util.Map;
+import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
+import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
+import io.jangada.api.etcdserverpb.LeaseGrantResponse;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 
@@ -31,31 +39,36 @@ import java.util.stream.Stream;
 
 /** Turns a client's request into one blocking call of the source. Thread-safe. */
 final class EtcdForwarding {
+    private static final Map<Class<?>, MethodDescriptor<MessageLite, Message>> METHODS =
+            byRequest(
+                    KVGrpc.getServiceDescriptor(),
+                    LeaseGrpc.getServiceDescriptor(),
+                    AuthGrpc.getServiceDescriptor());
+
     private final SourceChannel channel;
 
     /** Bounds the heap of the responses whose size no request limits. */
-    private final Semaphore largeResponses = new Semaphore(4, true);
+    private final Semaphore largeResponses = new Semaphore(4);
 
     EtcdForwarding(SourceChannel channel) {
         this.channel = channel;
     }
 
     Forwarded send(SourceRequest request) {
-        return switch (request) {
-            case SourceRequest.Write(Command command) when returnsManyPairs(command) -> {
-                largeResponses.acquireUninterruptibly();
-                try {
-                    yield write(command);
-                } finally {
-                    largeResponses.release();
-                }
-            }
-            case SourceRequest.Write(Command command) -> write(command);
-            case SourceRequest.ChangeUsers(_, MessageLite original) ->
-                    channel.callOnce(methodOf(original), original, EtcdForwarding::done);
-            case SourceRequest.LeaseQuery(boolean renew, long id) ->
-                    renew ? renew(id) : timeToLive(id);
-        };
+        MessageLite message = toMessage(request);
+        int permits =
+                request instanceof SourceRequest.Write(Command write) && returnsManyPairs(write)
+                        ? 1
+                        : 0;
+        largeResponses.acquireUninterruptibly(permits);
+        try {
+            return channel.callOnce(
+                    Objects.requireNonNull(METHODS.get(message.getClass())),
+                    message,
+                    EtcdForwarding::toAnswer);
+        } finally {
+            largeResponses.release(permits);
+        }
     }
 
     private static boolean returnsManyPairs(Object request) {
@@ -70,78 +83,51 @@ final class EtcdForwarding {
         };
     }
 
-    private Forwarded write(Command command) {
-        return switch (command) {
-            case Put put ->
-                    channel.callOnce(
-                            KVGrpc.getPutMethod(),
-                            KvMessages.of(put),
-                            response -> new Answered(KvMessages.toResult(response), 0, 0));
-            case DeleteRange delete ->
-                    channel.callOnce(
-                            KVGrpc.getDeleteRangeMethod(),
-                            KvMessages.of(delete),
-                            response -> new Answered(KvMessages.toResult(response), 0, 0));
-            case Txn txn ->
-                    channel.callOnce(
-                            KVGrpc.getTxnMethod(),
-                            KvMessages.of(txn),
-                            response -> new Answered(KvMessages.toResult(response), 0, 0));
-            case Compact(long revision) ->
-                    channel.callOnce(
-                            KVGrpc.getCompactMethod(),
-                            CompactionRequest.newBuilder().setRevision(revision).build(),
-                            EtcdForwarding::done);
-            case LeaseGrant(long id, long ttl) ->
-                    channel.callOnce(
-                            LeaseGrpc.getLeaseGrantMethod(),
-                            LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build(),
-                            lease -> done(lease, lease.getTTL(), lease.getTTL()));
-            case LeaseRevoke revoke ->
-                    channel.callOnce(
-                            LeaseGrpc.getLeaseRevokeMethod(),
-                            LeaseRevokeRequest.newBuilder().setID(revoke.id()).build(),
-                            EtcdForwarding::done);
-            default -> throw new IllegalArgumentException("no client may send " + command);
+    /** Each renewal has a stream, because etcd lets an expired lease hold up a whole stream. */
+    private static MessageLite toMessage(SourceRequest request) {
+        return switch (request) {
+            case SourceRequest.Write(Put put) -> KvMessages.of(put);
+            case SourceRequest.Write(DeleteRange delete) -> KvMessages.of(delete);
+            case SourceRequest.Write(Txn txn) -> KvMessages.of(txn);
+            case SourceRequest.Write(Compact(long revision)) ->
+                    CompactionRequest.newBuilder().setRevision(revision).build();
+            case SourceRequest.Write(LeaseGrant(long id, long ttl)) ->
+                    LeaseGrantRequest.newBuilder().setID(id).setTTL(ttl).build();
+            case SourceRequest.Write(LeaseRevoke revoke) ->
+                    LeaseRevokeRequest.newBuilder().setID(revoke.id()).build();
+            case SourceRequest.Write(Command other) ->
+                    throw new IllegalArgumentException("no client may send " + other);
+            case SourceRequest.ChangeUsers(_, MessageLite original) -> original;
+            case SourceRequest.LeaseQuery(boolean renew, long id) ->
+                    renew
+                            ? LeaseKeepAliveRequest.newBuilder().setID(id).build()
+                            : LeaseTimeToLiveRequest.newBuilder().setID(id).build();
         };
     }
 
-    /** A stream for each renewal, because etcd lets an expired lease hold up its whole stream. */
-    private Forwarded renew(long id) {
-        return channel.callOnce(
-                LeaseGrpc.getLeaseKeepAliveMethod(),
-                LeaseKeepAliveRequest.newBuilder().setID(id).build(),
-                lease -> done(lease, lease.getTTL() > 0 ? lease.getTTL() : -1, 0));
+    private static Answered toAnswer(Message response) {
+        Result.Answer result = KvMessages.toResult(response);
+        return switch (response) {
+            case LeaseGrantResponse lease -> new Answered(result, lease.getTTL(), lease.getTTL());
+            case LeaseKeepAliveResponse lease ->
+                    new Answered(result, lease.getTTL() > 0 ? lease.getTTL() : -1, 0);
+            case LeaseTimeToLiveResponse lease ->
+                    new Answered(result, Math.max(-1, lease.getTTL()), lease.getGrantedTTL());
+            default -> new Answered(result, 0, 0);
+        };
     }
 
-    private Forwarded timeToLive(long id) {
-        return channel.callOnce(
-                LeaseGrpc.getLeaseTimeToLiveMethod(),
-                LeaseTimeToLiveRequest.newBuilder().setID(id).build(),
-                lease -> done(lease, Math.max(-1, lease.getTTL()), lease.getGrantedTTL()));
-    }
-
-    @SuppressWarnings("unchecked") // The method is the one that takes this type of request.
-    private static MethodDescriptor<MessageLite, Message> methodOf(MessageLite request) {
-        return (MethodDescriptor<MessageLite, Message>)
-                AuthGrpc.getServiceDescriptor().getMethods().stream()
-                        .filter(method ->
-                                method.getRequestMarshaller()
-                                                instanceof
-                                                MethodDescriptor.ReflectableMarshaller<?> takes
-                                        && takes.getMessageClass().isInstance(request))
-                        .findFirst()
-                        .orElseThrow();
-    }
-
-    private static Answered done(Message response) {
-        return done(response, 0, 0);
-    }
-
-    private static Answered done(Message response, long ttl, long grantedTtl) {
-        Object header =
-                response.getField(response.getDescriptorForType().findFieldByName("header"));
-        return new Answered(
-                new Result.Done(((ResponseHeader) header).getRevision()), ttl, grantedTtl);
+    @SuppressWarnings("unchecked") // Each method is called with its own type of request.
+    private static Map<Class<?>, MethodDescriptor<MessageLite, Message>> byRequest(
+            ServiceDescriptor... services) {
+        Map<Class<?>, MethodDescriptor<MessageLite, Message>> methods = new HashMap<>();
+        for (ServiceDescriptor service : services) {
+            for (MethodDescriptor<?, ?> method : service.getMethods()) {
+                methods.put(
+                        ((ReflectableMarshaller<?>) method.getRequestMarshaller()).getMessageClass(),
+                        (MethodDescriptor<MessageLite, Message>) method);
+            }
+        }
+        return methods;
     }
 }

@@ -2,6 +2,9 @@ package io.jangada.standby.etcd;
 
 import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 
+import com.google.common.collect.Iterables;
+import com.google.protobuf.Message;
+import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.Compare;
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.DeleteRangeResponse;
@@ -102,41 +105,33 @@ final class KvMessages {
                 .build();
     }
 
-    static Result.Answer toResult(PutResponse put) {
-        return new Result.PutResult(
-                put.getHeader().getRevision(),
-                put.hasPrevKv() ? WatchCall.toPair(put.getPrevKv()) : null);
-    }
-
-    static Result.Answer toResult(DeleteRangeResponse delete) {
-        return new Result.DeleteResult(
-                delete.getHeader().getRevision(),
-                delete.getDeleted(),
-                delete.getPrevKvsList().stream().map(WatchCall::toPair).toList());
-    }
-
-    static Result.Answer toResult(TxnResponse txn) {
-        return new Result.TxnResult(
-                txn.getHeader().getRevision(),
-                txn.getSucceeded(),
-                txn.getResponsesList().stream().map(KvMessages::toResult).toList());
-    }
-
-    private static Result.Answer toResult(RangeResponse range) {
-        return new Result.RangeResult(
-                range.getHeader().getRevision(),
-                range.getKvsList().stream().map(WatchCall::toPair).toList(),
-                range.getMore(),
-                range.getCount());
-    }
-
-    private static Result.Answer toResult(ResponseOp response) {
-        return switch (response.getResponseCase()) {
-            case RESPONSE_PUT -> toResult(response.getResponsePut());
-            case RESPONSE_RANGE -> toResult(response.getResponseRange());
-            case RESPONSE_DELETE_RANGE -> toResult(response.getResponseDeleteRange());
-            case RESPONSE_TXN -> toResult(response.getResponseTxn());
-            case RESPONSE_NOT_SET -> throw StandbyException.failed("a result is empty");
+    static Result.Answer toResult(Message response) {
+        Object header = response.getField(response.getDescriptorForType().findFieldByName("header"));
+        long revision = ((ResponseHeader) header).getRevision();
+        return switch (response) {
+            case PutResponse put ->
+                    new Result.PutResult(
+                            revision, put.hasPrevKv() ? WatchCall.toPair(put.getPrevKv()) : null);
+            case DeleteRangeResponse delete ->
+                    new Result.DeleteResult(
+                            revision,
+                            delete.getDeleted(),
+                            delete.getPrevKvsList().stream().map(WatchCall::toPair).toList());
+            case RangeResponse range ->
+                    new Result.RangeResult(
+                            revision,
+                            range.getKvsList().stream().map(WatchCall::toPair).toList(),
+                            range.getMore(),
+                            range.getCount());
+            case TxnResponse txn ->
+                    new Result.TxnResult(
+                            revision,
+                            txn.getSucceeded(),
+                            txn.getResponsesList().stream()
+                                    .map(one -> Iterables.getOnlyElement(one.getAllFields().values()))
+                                    .map(nested -> toResult((Message) nested))
+                                    .toList());
+            default -> new Result.Done(revision);
         };
     }
 }

@@ -6,8 +6,7 @@ import io.jangada.kv.LeaseRevoke;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.store.Store;
 import io.jangada.node.internal.runtime.Agent;
-import io.jangada.raft.Bytes;
-import io.jangada.standby.follow.ForwardingRounds.Clearance;
+import io.jangada.standby.follow.SourceRounds.Clearance;
 import io.jangada.standby.source.Forwarded;
 import io.jangada.standby.source.SourceRequest;
 import io.jangada.standby.source.StandbyException;
@@ -31,12 +30,18 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Takes the requests of a member's clients to the source, and answers a write once the member has
- * applied it. A write is sent again only if it has provably had no effect. Its turns never block.
+ * Takes the requests of a member's clients to the source: a read to learn its revision, and a write
+ * to be applied there. A write is sent again only if it has provably had no effect. Any thread may
+ * call the public methods that are not the agent's. Its turns never block.
  */
 public final class SourceForwarder implements Agent, AutoCloseable {
-    /** As in etcd. It applies until a request is sent, and again from then on. */
-    private static final long TIMEOUT_NANOS = Duration.ofSeconds(7).toNanos();
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(4);
+
+    /** As in etcd. It applies until a request is first sent, and again from then on. */
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(7);
+
+    /** A connection may have broken while it was idle, or lead to a member that is down. */
+    private static final int READ_ATTEMPTS_MAX = 3;
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
     private static final int PENDING_MAX = 1 << 16;
@@ -50,6 +55,13 @@ public final class SourceForwarder implements Agent, AutoCloseable {
         CompletableFuture<?> syncUsers(boolean exactly);
     }
 
+    /**
+     * The reads, or the other requests, which take longer to clear.
+     *
+     * @param calls in the order of their deadlines
+     */
+    private record Lane(SourceRounds rounds, Duration timeout, SequencedSet<Call> calls) {}
+
     private record Wait(BooleanSupplier isOver, Runnable next) {}
 
     private final FollowContext context;
@@ -57,47 +69,73 @@ public final class SourceForwarder implements Agent, AutoCloseable {
     private final Runnable wake;
     private final Semaphore room = new Semaphore(PENDING_MAX);
     private final AtomicBoolean hasApplied = new AtomicBoolean();
+    private volatile boolean mayBeConnected;
 
     // The agent's thread owns the rest.
     private final Scope scope;
-    private final ForwardingRounds rounds;
-
-    /** In the order of their deadlines. */
-    private final SequencedSet<Call> calls = new LinkedHashSet<>();
+    private final Lane reads;
+    private final Lane writes;
 
     public SourceForwarder(FollowContext context, Cluster cluster, Runnable wake) {
         this.context = context;
         this.loop = new TaskLoop(context.clock(), wake);
         this.wake = wake;
         this.scope = new Scope(loop);
-        this.rounds = new ForwardingRounds(context, cluster, scope);
+        this.reads = newLane(null, READ_TIMEOUT);
+        this.writes = newLane(cluster, WRITE_TIMEOUT);
+    }
+
+    private Lane newLane(@Nullable Cluster cluster, Duration timeout) {
+        return new Lane(new SourceRounds(context, scope, cluster), timeout, new LinkedHashSet<>());
     }
 
     /**
-     * Any thread may call this. The result never fails.
+     * Passes null to {@code callback} once the store has all that the source had acknowledged
+     * before this call, or else the reason why not. Call it after a linearizable read of the
+     * standby's own log has shown that it is not promoted.
+     */
+    public void awaitRevision(Consumer<@Nullable String> callback) {
+        CompletableFuture<?> _ =
+                start(new Read())
+                        .thenAccept(how ->
+                                callback.accept(
+                                        how instanceof Forwarded.NotSent(String why) ? why : null));
+    }
+
+    /**
+     * Yields the outcome, that of a write once this member has applied it. The result never fails.
      *
      * @param authorize judges the caller by this member's users, which are then at least as new as
      *     the source's were at this call. If it fails, the request is not sent
      */
     public CompletableFuture<Forwarded> forward(
             SourceRequest request, Supplier<CompletableFuture<@Nullable Refusal>> authorize) {
-        if (!room.tryAcquire()) {
-            return CompletableFuture.completedFuture(
-                    new Forwarded.NotSent("too many requests wait for it"));
+        return start(new Request(request, authorize));
+    }
+
+    /** Completes when this member has the users that the source had at this call. */
+    public CompletableFuture<?> awaitUsers() {
+        mayBeConnected = true;
+        return loop.call(() -> writes.rounds.next(false));
+    }
+
+    private CompletableFuture<Forwarded> start(Call call) {
+        if (room.tryAcquire()) {
+            loop.execute(() -> {
+                mayBeConnected = true;
+                call.restartTimeout();
+                call.admit();
+            });
+        } else {
+            call.outcome.complete(new Forwarded.NotSent("too many requests wait for it"));
         }
-        Call call = new Call(request, authorize);
-        loop.execute(call::start);
         return call.outcome;
     }
 
-    /** Completes when this member has the users that the source had at this call. Any thread. */
-    public CompletableFuture<?> awaitUsers() {
-        return loop.call(() -> rounds.next(false));
-    }
-
-    /** Called after each batch of commands, on any thread. */
+    /** Called after each batch of commands. */
     public void onApplied() {
-        if (room.availablePermits() < PENDING_MAX || rounds.isConnected()) {
+        if (room.availablePermits() < PENDING_MAX
+                || (mayBeConnected && !context.machine().isStandby())) {
             hasApplied.set(true);
             wake.run();
         }
@@ -106,17 +144,27 @@ public final class SourceForwarder implements Agent, AutoCloseable {
     @Override
     public boolean doWork() {
         boolean more = loop.runSome();
-        if (hasApplied.getAndSet(false)) {
-            boolean isOwn = isOwn();
-            List.copyOf(calls).forEach(call -> call.review(isOwn));
+        boolean mustReview = hasApplied.getAndSet(false);
+        boolean isOwn = mustReview && isOwn();
+        for (Lane lane : List.of(reads, writes)) {
+            if (mustReview) {
+                List.copyOf(lane.calls).forEach(call -> call.review(isOwn));
+            }
             if (isOwn) {
-                rounds.disconnect();
+                lane.rounds.disconnect();
+                mayBeConnected = false;
+            }
+            while (nanosLeft(lane) <= 0) {
+                lane.calls.getFirst().onDeadline();
             }
         }
-        while (!calls.isEmpty() && context.clock().now() - calls.getFirst().deadlineNanos >= 0) {
-            calls.getFirst().onDeadline();
-        }
         return more;
+    }
+
+    private long nanosLeft(Lane lane) {
+        return lane.calls.isEmpty()
+                ? Long.MAX_VALUE
+                : lane.calls.getFirst().deadlineNanos - context.clock().now();
     }
 
     private StandbyState state() {
@@ -141,36 +189,40 @@ public final class SourceForwarder implements Agent, AutoCloseable {
                 || (isOwn() && revision > state().promotion().lastRevision());
     }
 
-    /** One request, from its arrival to its outcome. */
-    private final class Call {
-        private final SourceRequest request;
-        private final Supplier<CompletableFuture<@Nullable Refusal>> authorize;
-        private final CompletableFuture<Forwarded> outcome = new CompletableFuture<>();
-        private long deadlineNanos;
-        private boolean isExtended;
-        private boolean hasBeenSent;
-        private @Nullable Wait wait;
+    /** A client's request, from its arrival to its outcome. A promotion hands it back. */
+    private abstract class Call {
+        final Lane lane;
+        final CompletableFuture<Forwarded> outcome = new CompletableFuture<>();
+        @Nullable Wait wait;
 
         /** The outcome at the deadline. It is unknown from the moment that a write is sent. */
-        private Forwarded fallback = new Forwarded.NotSent("it does not respond");
+        Forwarded fallback = new Forwarded.NotSent("the source does not respond");
 
-        Call(SourceRequest request, Supplier<CompletableFuture<@Nullable Refusal>> authorize) {
-            this.request = request;
-            this.authorize = authorize;
+        private long deadlineNanos;
+        private boolean isExtended;
+
+        Call(Lane lane) {
+            this.lane = lane;
         }
 
-        private void start() {
-            restartTimeout();
-            admit();
+        abstract void onCleared(Clearance clearance);
+
+        abstract void onNotCleared(StandbyException failure);
+
+        final void admit() {
+            review(isOwn());
+            if (!outcome.isDone()) {
+                after(lane.rounds.next(false), this::onCleared, this::onNotCleared);
+            }
         }
 
-        private void restartTimeout() {
-            deadlineNanos = context.clock().now() + TIMEOUT_NANOS;
-            calls.addLast(this);
+        final void restartTimeout() {
+            deadlineNanos = context.clock().now() + lane.timeout.toNanos();
+            lane.calls.addLast(this);
         }
 
-        /** A second timeout outlasts an attempt at a promotion. */
-        private void onDeadline() {
+        /** With a second timeout, a write outlasts an attempt at a promotion. */
+        void onDeadline() {
             if (!isExtended && state().attempt().isActive()) {
                 isExtended = true;
                 restartTimeout();
@@ -179,56 +231,98 @@ public final class SourceForwarder implements Agent, AutoCloseable {
             }
         }
 
-        private void review(boolean isOwn) {
+        final void review(boolean isOwn) {
             Wait current = wait;
             if (isOwn && !(fallback instanceof Forwarded.Unknown)) {
                 end(new Forwarded.Own());
-            } else if (current != null && current.isOver.getAsBoolean()) {
+            } else if (current != null && (isOwn || current.isOver.getAsBoolean())) {
                 wait = null;
                 current.next.run();
             }
         }
 
-        /** Runs {@code next} once the condition holds, which only the log can bring about. */
-        private void when(BooleanSupplier condition, Runnable next) {
+        /** Runs {@code next} once the log has brought the condition about, or a promotion. */
+        final void when(BooleanSupplier condition, Runnable next) {
             wait = new Wait(condition, next);
             review(isOwn());
         }
 
+        final void awaitStore(long revision, Runnable next) {
+            fallback = new Forwarded.NotSent("the standby has not reached revision " + revision);
+            when(() -> hasReached(revision), next);
+        }
+
         /** Continues after a step on the agent's thread, unless the call has ended meanwhile. */
-        private <T> void after(
+        final <T> void after(
                 CompletableFuture<T> step, Consumer<T> next, Consumer<StandbyException> onFailure) {
             CompletableFuture<?> _ =
                     step.whenComplete((result, thrown) -> {
-                        if (outcome.isDone()) {
-                            return;
-                        }
-                        if (thrown == null) {
+                        if (thrown == null && !outcome.isDone()) {
                             next.accept(result);
-                        } else {
+                        } else if (!outcome.isDone()) {
                             onFailure.accept(StandbyException.of(thrown));
                         }
                     });
         }
 
-        private void pause(Runnable next) {
-            after(scope.sleep(RETRY_PAUSE), _ -> next.run(), _ -> {});
+        final void end(Forwarded how) {
+            wait = null;
+            if (lane.calls.remove(this)) {
+                room.release();
+                outcome.complete(how);
+            }
+        }
+    }
+
+    private final class Read extends Call {
+        private int attempts;
+
+        Read() {
+            super(reads);
         }
 
-        private void admit() {
-            if (isOwn()) {
-                end(new Forwarded.Own());
+        @Override
+        void onCleared(Clearance clearance) {
+            awaitStore(clearance.revision(), () -> end(new Forwarded.Own()));
+        }
+
+        @Override
+        void onNotCleared(StandbyException failure) {
+            if (++attempts < READ_ATTEMPTS_MAX || isOwn()) {
+                admit();
             } else {
-                after(rounds.next(false), this::onCleared, this::onNotCleared);
+                end(new Forwarded.NotSent(failure.reason()));
             }
         }
 
-        private void onNotCleared(StandbyException failure) {
-            Forwarded notSent = new Forwarded.NotSent(failure.reason());
-            if (failure.kind() == StandbyException.Kind.DIVERGED && !isOwn()) {
-                end(notSent);
-            } else {
-                retry(notSent);
+        @Override
+        void onDeadline() {
+            if (wait == null) {
+                lane.rounds.disconnect(); // The next round may find a member that responds.
+            }
+            end(fallback);
+        }
+    }
+
+    private final class Request extends Call {
+        private final SourceRequest request;
+        private final Supplier<CompletableFuture<@Nullable Refusal>> authorize;
+        private boolean hasBeenSent;
+
+        /** That of the leader's session when the request was sent. */
+        private long token;
+
+        Request(SourceRequest request, Supplier<CompletableFuture<@Nullable Refusal>> authorize) {
+            super(writes);
+            this.request = request;
+            this.authorize = authorize;
+        }
+
+        @Override
+        void onNotCleared(StandbyException failure) {
+            retry(new Forwarded.NotSent(failure.reason()));
+            if (failure.kind() == StandbyException.Kind.DIVERGED) {
+                end(fallback);
             }
         }
 
@@ -238,112 +332,95 @@ public final class SourceForwarder implements Agent, AutoCloseable {
             review(isOwn());
         }
 
-        /** The round has read the log, which has an attempt before the source has its fence. */
-        private void onCleared(Clearance clearance) {
-            if (fallback instanceof Forwarded.Rejected && state().attempt().fenceId() == 0) {
-                end(fallback);
-                return;
-            }
-            // The keys of a lease decide who may use it. A renewal cannot wait for a late store.
-            boolean isRenewal = request instanceof SourceRequest.LeaseQuery query && query.renew();
-            fallback = new Forwarded.NotSent("the standby has not caught up with it");
-            when(
-                    () -> isRenewal || hasReached(clearance.revision()),
-                    () ->
-                            after(
-                                    scope.await(authorize.get().thenApply(Optional::ofNullable)),
-                                    denied -> onJudged(denied.orElse(null), clearance),
-                                    failure -> end(new Forwarded.NotSent(failure.reason()))));
+        private void pause(Runnable next) {
+            after(scope.sleep(RETRY_PAUSE), _ -> next.run(), _ -> {});
         }
 
-        private void onJudged(@Nullable Refusal denied, Clearance clearance) {
-            boolean isQuery = request instanceof SourceRequest.LeaseQuery;
-            if (denied != null) {
-                end(new Forwarded.Denied(denied));
-            } else if (!isQuery && state().attempt().isActive()) {
+        @Override
+        void onCleared(Clearance clearance) {
+            if (fallback instanceof Forwarded.Rejected && state().attempt().fenceId() == 0) {
+                // The round has read the log, which has an attempt before the source has its fence.
+                end(fallback);
+            } else {
+                // The keys of a lease decide who may use it, but a renewal cannot wait for them.
+                boolean renews = request instanceof SourceRequest.LeaseQuery query && query.renew();
+                awaitStore(renews ? 0 : clearance.revision(), () -> judge(clearance));
+            }
+        }
+
+        private void judge(Clearance clearance) {
+            after(
+                    scope.await(authorize.get().thenApply(Optional::ofNullable)),
+                    denied ->
+                            denied.map(Forwarded.Denied::new)
+                                    .ifPresentOrElse(this::end, () -> send(clearance)),
+                    failure -> end(new Forwarded.NotSent(failure.reason())));
+        }
+
+        private void send(Clearance clearance) {
+            if (request instanceof SourceRequest.LeaseQuery) {
+                fallback = new Forwarded.NotSent("the source does not respond");
+                after(lane.rounds.send(request, clearance), this::onReply, this::onNotCleared);
+            } else if (state().attempt().isActive() || isOwn()) {
                 fallback = new Forwarded.NotSent("a promotion has fenced it");
                 when(() -> !state().attempt().isActive(), this::admit);
-            } else if (isOwn() || !rounds.holds(clearance)) {
-                admit();
-            } else if (isQuery) {
-                after(rounds.send(request), this::onQueried, this::onNotCleared);
             } else {
-                send();
+                if (!hasBeenSent) {
+                    restartTimeout();
+                }
+                hasBeenSent = true;
+                token = state().token();
+                fallback = new Forwarded.Unknown();
+                after(lane.rounds.send(request, clearance), this::onReply, _ -> end(fallback));
             }
         }
 
-        private void onQueried(Forwarded reply) {
-            if (isWithoutEffect(reply)) {
+        private void onReply(Forwarded reply) {
+            if (reply instanceof Forwarded.NotSent
+                    || (reply instanceof Forwarded.Rejected rejected && rejected.isFence())) {
                 retry(reply);
-            } else {
+            } else if (request instanceof SourceRequest.LeaseQuery) {
                 end(isOwn() ? new Forwarded.Own() : reply);
-            }
-        }
-
-        private static boolean isWithoutEffect(Forwarded reply) {
-            return reply instanceof Forwarded.NotSent
-                    || (reply instanceof Forwarded.Rejected rejected && rejected.isFence());
-        }
-
-        private void send() {
-            long token = state().token();
-            // A source that refuses every attempt must not keep a call forever.
-            if (!hasBeenSent) {
-                restartTimeout();
-            }
-            hasBeenSent = true;
-            fallback = new Forwarded.Unknown();
-            after(rounds.send(request), reply -> onReply(reply, token), _ -> end(fallback));
-        }
-
-        private void onReply(Forwarded reply, long token) {
-            if (reply instanceof Forwarded.Answered answer) {
-                when(
-                        () -> hasReached(answer.result().revision()) || isOwn(),
-                        () -> complete(answer, token));
-            } else if (isWithoutEffect(reply)) {
-                retry(reply);
+            } else if (reply instanceof Forwarded.Answered answer) {
+                when(() -> hasReached(answer.result().revision()), () -> complete(answer));
             } else {
                 end(reply);
             }
         }
 
         /** Brings into the store what the leader's watch does not carry. */
-        private void complete(Forwarded.Answered answer, long token) {
-            StandbyCommand copy = copyOf(answer);
-            if (isLost(answer.result().revision())) {
-                end(fallback);
-            } else if (request instanceof SourceRequest.ChangeUsers) {
-                awaitChangedUsers(answer);
-            } else if (copy == null) {
-                end(answer);
-            } else {
-                // An attempt polls the source for the last time, which nothing older may follow.
-                when(
-                        () -> !state().attempt().isActive() || isOwn(),
-                        () -> replicate(StandbyCodec.encode(token, copy), answer));
+        private void complete(Forwarded.Answered answer) {
+            switch (request) {
+                case SourceRequest _ when isLost(answer.result().revision()) -> end(fallback);
+                case SourceRequest.ChangeUsers _ -> awaitChangedUsers(answer);
+                case SourceRequest.Write(LeaseGrant grant) ->
+                        replicate(setLease(grant.id(), answer.grantedTtl()), answer);
+                case SourceRequest.Write(LeaseRevoke revoke) ->
+                        replicate(setLease(revoke.id(), 0), answer);
+                case SourceRequest.Write(Compact compact) ->
+                        replicate(new StandbyCommand.CompactTo(compact.revision()), answer);
+                default -> end(answer);
             }
         }
 
-        private @Nullable StandbyCommand copyOf(Forwarded.Answered answer) {
-            return switch (request) {
-                case SourceRequest.Write(LeaseGrant grant) ->
-                        new StandbyCommand.SetLeases(
-                                List.of(new LeaseTtl(grant.id(), answer.grantedTtl())));
-                case SourceRequest.Write(LeaseRevoke revoke) ->
-                        new StandbyCommand.SetLeases(List.of(new LeaseTtl(revoke.id(), 0)));
-                case SourceRequest.Write(Compact compact) ->
-                        new StandbyCommand.CompactTo(compact.revision());
-                default -> null;
-            };
+        private static StandbyCommand setLease(long id, long ttl) {
+            return new StandbyCommand.SetLeases(List.of(new LeaseTtl(id, ttl)));
         }
 
-        /** If it has no effect, a new session or a planned promotion polls the source anyway. */
-        private void replicate(Bytes copy, Forwarded.Answered answer) {
-            after(
-                    scope.await(context.host().propose(copy)),
-                    _ -> end(isOwn() && state().promotion().isForced() ? fallback : answer),
-                    _ -> end(fallback));
+        /**
+         * An attempt polls the source for the last time, which nothing older may follow. If the
+         * command has no effect, a new session or a planned promotion has polled in its place.
+         */
+        private void replicate(StandbyCommand copy, Forwarded.Answered answer) {
+            when(
+                    () -> !state().attempt().isActive(),
+                    () ->
+                            after(
+                                    scope.await(
+                                            context.host()
+                                                    .propose(StandbyCodec.encode(token, copy))),
+                                    _ -> end(state().promotion().isForced() ? fallback : answer),
+                                    _ -> end(fallback)));
         }
 
         /** etcd's fence lets these changes through, so a promotion may have missed this one. */
@@ -352,34 +429,24 @@ public final class SourceForwarder implements Agent, AutoCloseable {
                 end(fallback);
             } else {
                 after(
-                        rounds.next(true),
+                        lane.rounds.next(true),
                         _ -> end(answer),
                         _ -> pause(() -> awaitChangedUsers(answer)));
-            }
-        }
-
-        private void end(Forwarded how) {
-            wait = null;
-            if (calls.remove(this)) {
-                room.release();
-                outcome.complete(how);
             }
         }
     }
 
     @Override
     public long patience(long usual) {
-        long nowNanos = context.clock().now();
-        return loop.patience(
-                calls.isEmpty()
-                        ? usual
-                        : Math.clamp(calls.getFirst().deadlineNanos - nowNanos, 0, usual));
+        return loop.patience(Math.clamp(Math.min(nanosLeft(reads), nanosLeft(writes)), 0, usual));
     }
 
     @Override
     public void close() {
-        List.copyOf(calls).forEach(call -> call.end(call.fallback));
         scope.close();
-        rounds.disconnect();
+        for (Lane lane : List.of(reads, writes)) {
+            List.copyOf(lane.calls).forEach(call -> call.end(call.fallback));
+            lane.rounds.disconnect();
+        }
     }
 }

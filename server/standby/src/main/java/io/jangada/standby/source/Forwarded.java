@@ -27,6 +27,6 @@ public sealed interface Forwarded {
     /** The caller lacks the permission. */
     record Denied(Refusal refusal) implements Forwarded {}
 
-    /** The cluster is no standby any more, and has to serve the request itself. */
+    /** The member has to serve the request itself, as after a promotion. */
     record Own() implements Forwarded {}
 }

@@ -19,7 +19,6 @@ import io.jangada.simtools.load.SimTimerHost;
 import io.jangada.standby.follow.FollowContext;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceForwarder;
-import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.source.Forwarded;
 import io.jangada.standby.source.SourceRequest;
 import io.jangada.standby.source.StandbyException;
@@ -45,8 +44,7 @@ final class MemberAgents extends SimTimerHost implements SourceForwarder.Cluster
     private static final long RETRY_NANOS = SimCluster.SECOND_NANOS / 10;
 
     final SourceFollower follower;
-    final SourceReadBarrier barrier;
-    private final SourceForwarder forwarder;
+    final SourceForwarder forwarder;
     private final LeaseTimer leases;
     private final SimCluster cluster;
     private final StandbyMember member;
@@ -66,7 +64,6 @@ final class MemberAgents extends SimTimerHost implements SourceForwarder.Cluster
                         cluster.choice::bits,
                         cluster.pieceBytes);
         follower = start(wake -> new SourceFollower(context, wake));
-        barrier = start(wake -> new SourceReadBarrier(context, wake));
         forwarder = start(wake -> new SourceForwarder(context, this, wake));
         leases = start(wake -> new LeaseTimer(this, context.clock(), context.random(), wake));
         process.member().addListener(leases);
@@ -85,7 +82,6 @@ final class MemberAgents extends SimTimerHost implements SourceForwarder.Cluster
 
     void onApplied() {
         Objects.requireNonNull(threads.get(follower)).wake();
-        barrier.onApplied();
         forwarder.onApplied();
         leases.onApplied();
     }

@@ -108,7 +108,7 @@ final class StandbyMember implements EngineDatabase.Checker, StandbyHost {
                     requireCopy();
                     var failure = new CompletableFuture<@Nullable String>();
                     if (hasSource()) {
-                        agents().barrier.await(failure::complete);
+                        agents().forwarder.awaitRevision(failure::complete);
                     } else {
                         failure.complete(null);
                     }

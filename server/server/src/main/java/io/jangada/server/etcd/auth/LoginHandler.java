@@ -1,5 +1,6 @@
 package io.jangada.server.etcd.auth;
 
+import io.jangada.server.etcd.state.StandbyGate;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -116,12 +117,12 @@ final class LoginHandler {
         /** A standby without its source goes by its own users, so that it can still be read. */
         private void authenticateWithQuorum() {
             Runnable check = () -> passwords.submit(call, () -> authenticate(/* hasRead= */ true));
-            SourceForwarder forwarder = executor.replica().standby().forwarder();
-            if (forwarder == null || !executor.replica().isStandby()) {
+            StandbyGate standby = executor.replica().standby();
+            if (!standby.forwards()) {
                 check.run();
             } else {
                 var _ =
-                        forwarder
+                        standby.forwarder()
                                 .awaitUsers()
                                 .orTimeout(SOURCE_WAIT_MILLIS, TimeUnit.MILLISECONDS)
                                 .whenComplete((_, _) -> call.execute(check));

@@ -32,10 +32,9 @@ final class LockWithdrawals {
     }
 
     private static void attempt(Replica replica, Txn txn, int refusals) {
-        SourceForwarder forwarder = replica.standby().forwarder();
-        if (forwarder != null && replica.isStandby()) {
+        if (replica.standby().forwards()) {
             CompletableFuture<?> _ =
-                    forwarder
+                    replica.standby().forwarder()
                             .forward(
                                     new SourceRequest.Write(txn),
                                     () -> CompletableFuture.completedFuture(null))

@@ -287,7 +287,7 @@ public final class CallChecks {
         boolean needsSource =
                 rules.is(Trait.KEEP_ALIVE)
                         || (rules.is(Trait.TIME_TO_LIVE) && client != ClientKind.STANDBY);
-        if ((isStopped && rules.isUnary()) || (needsSource && gate.forwarder() == null)) {
+        if ((isStopped && rules.isUnary()) || (needsSource && gate.refusesWrites())) {
             throw gate.refusal();
         }
         // Clients reopen a watch after this code, and so outlast the fence of a switchover.

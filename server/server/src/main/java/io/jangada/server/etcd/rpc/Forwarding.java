@@ -45,9 +45,7 @@ public record Forwarding(
     public void start(RequestExecutor executor, CallContext call, Runnable onEnd) {
         SourceForwarder forwarder = executor.replica().standby().forwarder();
         CompletableFuture<Forwarded> outcome =
-                forwarder == null
-                        ? CompletableFuture.completedFuture(new Forwarded.Own())
-                        : forwarder.forward(request, () -> authorize(executor, call));
+                forwarder.forward(request, () -> authorize(executor, call));
         CompletableFuture<?> _ =
                 outcome.thenAccept(how ->
                         call.execute(() -> {

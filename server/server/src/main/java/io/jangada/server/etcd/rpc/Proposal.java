@@ -122,7 +122,7 @@ public abstract class Proposal implements ProposalCompletion<Result>, Runnable {
         Refusal invalid = RequestValidator.check(write, executor.txnOpsMax());
         caller = call.caller();
         if (serving.isReadOnly()
-                && (replica.standby().forwarder() == null || write instanceof Disarm)) {
+                && (replica.standby().refusesWrites() || write instanceof Disarm)) {
             onError(replica.standby().refusal());
         } else if (invalid != null) {
             fail(EtcdError.of(invalid));

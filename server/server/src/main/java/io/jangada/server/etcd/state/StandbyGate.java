@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceForwarder;
-import io.jangada.standby.follow.SourceReadBarrier;
 import io.jangada.standby.state.Fence;
 import io.jangada.standby.state.StandbyMachine;
 import io.jangada.standby.state.StandbyState;
@@ -19,8 +18,8 @@ public final class StandbyGate {
     private final StandbyMachine machine;
     private final @Nullable String configuredSource;
     private volatile @Nullable SourceFollower follower;
-    private volatile @Nullable SourceReadBarrier barrier;
     private volatile @Nullable SourceForwarder forwarder;
+    private volatile boolean hasForwardFlag;
 
     /**
      * @param configuredSource null if the member was started without {@code --follow}
@@ -31,32 +30,28 @@ public final class StandbyGate {
     }
 
     /** Called once, before the member accepts clients. */
-    public void connect(SourceFollower sourceFollower, SourceReadBarrier readBarrier) {
-        follower = sourceFollower;
-        barrier = readBarrier;
+    public void connect(SourceFollower ofLeader, SourceForwarder ofMember, boolean forwardsWrites) {
+        follower = ofLeader;
+        forwarder = ofMember;
+        hasForwardFlag = forwardsWrites;
     }
 
-    /** Called before the member accepts clients, if it has {@code --follow-forward}. */
-    public void forwardThrough(SourceForwarder agent) {
-        forwarder = agent;
-    }
-
-    /** Returns null if the cluster refuses writes while it is read-only. */
-    public @Nullable SourceForwarder forwarder() {
-        return forwarder == null || isFenced() ? null : forwarder;
+    /** Whether the member refuses writes if the cluster is read-only. */
+    public boolean refusesWrites() {
+        return !hasForwardFlag || isFenced();
     }
 
     /** Whether writes go to the source now. */
     public boolean forwards() {
-        return forwarder != null && hasSource();
+        return hasForwardFlag && hasSource();
     }
 
     public SourceFollower follower() {
         return Objects.requireNonNull(follower);
     }
 
-    public SourceReadBarrier barrier() {
-        return Objects.requireNonNull(barrier);
+    public SourceForwarder forwarder() {
+        return Objects.requireNonNull(forwarder);
     }
 
     /** Whether the cluster takes no writes: it is a standby, about to become one, or fenced. */
