@@ -1,26 +1,22 @@
 package io.jangada.standby.etcd;
 
-import io.grpc.MethodDescriptor.ReflectableMarshaller;
-import io.grpc.ServiceDescriptor;
-import java.util.Objects;
-import java.util.HashMap;
-import java.util.Map;
-import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
-import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
-import io.jangada.api.etcdserverpb.LeaseGrantResponse;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.ReflectableMarshaller;
+import io.grpc.ServiceDescriptor;
 import io.jangada.api.etcdserverpb.AuthGrpc;
 import io.jangada.api.etcdserverpb.CompactionRequest;
 import io.jangada.api.etcdserverpb.KVGrpc;
 import io.jangada.api.etcdserverpb.LeaseGrantRequest;
+import io.jangada.api.etcdserverpb.LeaseGrantResponse;
 import io.jangada.api.etcdserverpb.LeaseGrpc;
 import io.jangada.api.etcdserverpb.LeaseKeepAliveRequest;
+import io.jangada.api.etcdserverpb.LeaseKeepAliveResponse;
 import io.jangada.api.etcdserverpb.LeaseRevokeRequest;
 import io.jangada.api.etcdserverpb.LeaseTimeToLiveRequest;
-import io.jangada.api.etcdserverpb.ResponseHeader;
+import io.jangada.api.etcdserverpb.LeaseTimeToLiveResponse;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.DeleteRange;
@@ -34,6 +30,9 @@ import io.jangada.standby.source.Forwarded;
 import io.jangada.standby.source.Forwarded.Answered;
 import io.jangada.standby.source.SourceRequest;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
@@ -124,7 +123,8 @@ final class EtcdForwarding {
         for (ServiceDescriptor service : services) {
             for (MethodDescriptor<?, ?> method : service.getMethods()) {
                 methods.put(
-                        ((ReflectableMarshaller<?>) method.getRequestMarshaller()).getMessageClass(),
+                        ((ReflectableMarshaller<?>) method.getRequestMarshaller())
+                                .getMessageClass(),
                         (MethodDescriptor<MessageLite, Message>) method);
             }
         }

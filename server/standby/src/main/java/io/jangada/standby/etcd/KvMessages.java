@@ -4,7 +4,7 @@ import static com.google.protobuf.UnsafeByteOperations.unsafeWrap;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.Message;
-import io.jangada.api.etcdserverpb.ResponseHeader;
+
 import io.jangada.api.etcdserverpb.Compare;
 import io.jangada.api.etcdserverpb.DeleteRangeRequest;
 import io.jangada.api.etcdserverpb.DeleteRangeResponse;
@@ -13,7 +13,7 @@ import io.jangada.api.etcdserverpb.PutResponse;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
 import io.jangada.api.etcdserverpb.RequestOp;
-import io.jangada.api.etcdserverpb.ResponseOp;
+import io.jangada.api.etcdserverpb.ResponseHeader;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.kv.DeleteRange;
@@ -22,7 +22,6 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.Txn;
-import io.jangada.standby.source.StandbyException;
 
 /** Converts the store's operations to etcd's requests, and etcd's responses to its results. */
 final class KvMessages {
@@ -106,7 +105,8 @@ final class KvMessages {
     }
 
     static Result.Answer toResult(Message response) {
-        Object header = response.getField(response.getDescriptorForType().findFieldByName("header"));
+        Object header =
+                response.getField(response.getDescriptorForType().findFieldByName("header"));
         long revision = ((ResponseHeader) header).getRevision();
         return switch (response) {
             case PutResponse put ->
@@ -128,7 +128,8 @@ final class KvMessages {
                             revision,
                             txn.getSucceeded(),
                             txn.getResponsesList().stream()
-                                    .map(one -> Iterables.getOnlyElement(one.getAllFields().values()))
+                                    .map(one ->
+                                            Iterables.getOnlyElement(one.getAllFields().values()))
                                     .map(nested -> toResult((Message) nested))
                                     .toList());
             default -> new Result.Done(revision);

@@ -1,6 +1,5 @@
 package io.jangada.server.etcd.auth;
 
-import io.jangada.server.etcd.state.StandbyGate;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -20,7 +19,7 @@ import io.jangada.server.etcd.rpc.ReturningCalls;
 import io.jangada.server.etcd.state.AuthTokens;
 import io.jangada.server.etcd.state.EtcdError;
 import io.jangada.server.etcd.state.JwtTokens;
-import io.jangada.standby.follow.SourceForwarder;
+import io.jangada.server.etcd.state.StandbyGate;
 
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,6 @@ import io.jangada.kv.auth.Caller;
 import io.jangada.node.Outcome;
 import io.jangada.node.Reason;
 import io.jangada.server.etcd.state.Replica;
-import io.jangada.standby.follow.SourceForwarder;
 import io.jangada.standby.source.Forwarded;
 import io.jangada.standby.source.SourceRequest;
 
@@ -34,7 +33,8 @@ final class LockWithdrawals {
     private static void attempt(Replica replica, Txn txn, int refusals) {
         if (replica.standby().forwards()) {
             CompletableFuture<?> _ =
-                    replica.standby().forwarder()
+                    replica.standby()
+                            .forwarder()
                             .forward(
                                     new SourceRequest.Write(txn),
                                     () -> CompletableFuture.completedFuture(null))

@@ -29,6 +29,7 @@ import io.jangada.api.etcdserverpb.MaintenanceGrpc;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.api.etcdserverpb.RangeRequest;
 import io.jangada.api.etcdserverpb.RangeResponse;
+import io.jangada.api.etcdserverpb.StatusRequest;
 import io.jangada.api.etcdserverpb.TxnRequest;
 import io.jangada.api.etcdserverpb.TxnResponse;
 import io.jangada.api.internal.SessionMetadata;
@@ -47,6 +48,9 @@ import io.jangada.kv.Lease;
 import io.jangada.server.support.RealEtcd;
 import io.jangada.server.support.TestMember;
 import io.jangada.standby.follow.StandbyStatus.State;
+import io.jangada.standby.state.Attempt;
+import io.jangada.standby.state.StandbyCodec;
+import io.jangada.standby.state.StandbyCommand;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 
@@ -322,6 +326,25 @@ final class ForwardingTest {
     }
 
     @Test
+    void saysThatAWriteWithTooLargeAResponseWasApplied() throws Exception {
+        RealEtcd etcd = etcd("etcd");
+        Channel front = standbyOf(etcd.endpoint()).channel();
+        var kv = KVGrpc.newBlockingStub(front).withMaxInboundMessageSize(32 << 20);
+        var put = PutRequest.newBuilder().setValue(ByteString.copyFrom(new byte[1 << 20]));
+        for (int i = 0; i < 19; i++) {
+            kv.put(put.setKey(copyFromUtf8((i < 2 ? "a" : "b") + i)).build());
+        }
+        var delete = DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("a")).setPrevKv(true);
+
+        assertThat(kv.deleteRange(delete.setRangeEnd(copyFromUtf8("b")).build()).getPrevKvsList())
+                .extracting(pair -> pair.getValue().size())
+                .containsExactly(1 << 20, 1 << 20);
+        assertThatThrownBy(() -> kv.deleteRange(delete.setRangeEnd(copyFromUtf8("c")).build()))
+                .hasMessageContaining("RESOURCE_EXHAUSTED: the source has applied the write");
+        assertThat(read(front, "b", false).getCount()).isZero();
+    }
+
+    @Test
     void neverWritesToAnotherCluster() throws Exception {
         standbyOf(etcd("etcd").endpoint());
         opened.pop().close();
@@ -340,20 +363,37 @@ final class ForwardingTest {
         assertThat(versionOf(other.channel(), "k")).isZero();
     }
 
-    @Test
-    void passesOnAnAlarmThatIsNotItsOwnFence() throws Exception {
-        RealEtcd etcd = etcd("etcd");
-        Channel front = standbyOf(etcd.endpoint()).channel();
-        MaintenanceGrpc.newBlockingStub(etcd.channel())
-                .alarm(
-                        AlarmRequest.newBuilder()
-                                .setAction(AlarmRequest.AlarmAction.ACTIVATE)
-                                .setAlarm(AlarmType.CORRUPT)
-                                .setMemberID(7)
-                                .build());
+    private static void alarm(RealEtcd etcd, AlarmRequest.AlarmAction action) {
+        var alarm = AlarmRequest.newBuilder().setAlarm(AlarmType.CORRUPT).setMemberID(7);
+        MaintenanceGrpc.newBlockingStub(etcd.channel()).alarm(alarm.setAction(action).build());
+    }
 
+    private static long logIndex(RealEtcd etcd) {
+        return MaintenanceGrpc.newBlockingStub(etcd.channel())
+                .status(StatusRequest.getDefaultInstance())
+                .getRaftIndex();
+    }
+
+    @Test
+    void waitsOutAFenceOnlyIfItMayBeItsOwn() throws Exception {
+        RealEtcd etcd = etcd("etcd");
+        TestMember standby = standbyOf(etcd.endpoint());
+        Channel front = standby.channel();
+        alarm(etcd, AlarmRequest.AlarmAction.ACTIVATE);
         assertRejected(
                 () -> put(front, "k", 0), Status.Code.DATA_LOSS, "etcdserver: corrupt cluster");
+
+        // The other alarm makes the standby give this attempt up.
+        var begin = new StandbyCommand.BeginAttempt(0, Attempt.NONE.next(1L << 40, false));
+        standby.replica().node().propose(StandbyCodec.encode(0, begin)).join();
+        Future<Long> write = threads.submit(() -> put(front, "k", 0));
+        following(standby);
+        long before = logIndex(etcd);
+        Await.until("refused writes", () -> logIndex(etcd) > before + 10 || write.isDone());
+        alarm(etcd, AlarmRequest.AlarmAction.DEACTIVATE);
+
+        write.get();
+        assertThat(versionOf(etcd.channel(), "k")).isEqualTo(1);
     }
 
     /** Runs {@code change} while clients write, read, grant and renew, none of which may fail. */
