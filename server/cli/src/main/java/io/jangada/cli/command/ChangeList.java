@@ -2,7 +2,9 @@ package io.jangada.cli.command;
 
 import com.google.protobuf.ByteString;
 
+import io.jangada.api.jangadapb.StandbyRejoinResponse;
 import io.jangada.cli.output.StandbyFormatter;
+import io.jangada.cli.output.StandbyFormatter.Saved;
 import io.jangada.cli.text.CommandException;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
@@ -38,15 +40,22 @@ final class ChangeList {
     private long count;
     private long compactRevision;
 
-    private ChangeList(long afterRevision, long lastRevision) {
-        this.nextRevision = afterRevision + 1;
-        this.lastRevision = lastRevision;
+    private ChangeList(StandbyRejoinResponse at) {
+        this.nextRevision = at.getSharedRevision() + 1;
+        this.lastRevision = at.getRevision();
     }
 
-    /** Returns once the file is fsynced. Only its owner can read it. */
-    static ChangeList save(Client client, long afterRevision, long lastRevision, Path file)
+    /**
+     * Returns once the file is fsynced, which only its owner can read. It writes none if the last
+     * shared revision is unknown.
+     */
+    static Saved save(Client client, StandbyRejoinResponse at, Path backup, Path file)
             throws IOException, InterruptedException {
-        ChangeList list = new ChangeList(afterRevision, lastRevision);
+        long shared = at.getSharedRevision();
+        if (shared == 0) {
+            return new Saved(backup, at.getRevision(), 0, null, 0, 0);
+        }
+        ChangeList list = new ChangeList(at);
         try (FileChannel channel =
                         FileChannel.open(
                                 file,
@@ -59,16 +68,7 @@ final class ChangeList {
             out.flush();
             channel.force(true);
         }
-        return list;
-    }
-
-    long count() {
-        return count;
-    }
-
-    /** The revision before which changes are missing because of a compaction; 0 if none are. */
-    long compactRevision() {
-        return compactRevision;
+        return new Saved(backup, at.getRevision(), shared, file, list.count, list.compactRevision);
     }
 
     private void writeAll(Client client, Writer out) throws IOException, InterruptedException {

@@ -121,27 +121,14 @@ final class RejoinCommand {
             Path directory = createDirectory("rejoin-" + at.getRevision());
             boolean isComplete = false;
             try {
+                Path backup = directory.resolve(BACKUP);
                 new SnapshotCommands(client, settings, console)
-                        .write(directory.resolve(BACKUP), member, null, isStandby);
-                long shared = at.getSharedRevision();
-                ChangeList changes =
-                        shared == 0
-                                ? null
-                                : ChangeList.save(
-                                        client,
-                                        shared,
-                                        at.getRevision(),
-                                        directory.resolve(CHANGES));
+                        .write(backup, member, null, isStandby);
+                var saved = ChangeList.save(client, at, backup, directory.resolve(CHANGES));
                 SnapshotCommands.fsyncDirectory(directory);
                 SnapshotCommands.fsyncDirectory(parent);
                 isComplete = true;
-                return new StandbyFormatter.Saved(
-                        directory.resolve(BACKUP),
-                        at.getRevision(),
-                        shared,
-                        changes == null ? null : directory.resolve(CHANGES),
-                        changes == null ? 0 : changes.count(),
-                        changes == null ? 0 : changes.compactRevision());
+                return saved;
             } finally {
                 if (!isComplete) {
                     remove(directory);
