@@ -146,12 +146,12 @@ final class EtcdControl implements SourceControl {
     @Override
     public CompletableFuture<Void> raiseFence(long id, String successor) {
         return run(() -> {
-            if (isEtcd()) {
-                List<AlarmMember> _ = alarm(AlarmRequest.AlarmAction.ACTIVATE, id);
-                requireRefusesWrites();
-            } else {
-                long _ = fence(StandbyFenceRequest.Action.RAISE, id, successor);
+            if (!isEtcd()) {
+                return fence(StandbyFenceRequest.Action.RAISE, id, successor);
             }
+            List<AlarmMember> raised = alarm(AlarmRequest.AlarmAction.ACTIVATE, id);
+            requireRefusesWrites();
+            return raised;
         });
     }
 
@@ -234,13 +234,10 @@ final class EtcdControl implements SourceControl {
 
     @Override
     public CompletableFuture<Void> liftFence(long id) {
-        return run(() -> {
-            if (isEtcd()) {
-                List<AlarmMember> _ = alarm(AlarmRequest.AlarmAction.DEACTIVATE, id);
-            } else {
-                long _ = fence(StandbyFenceRequest.Action.LIFT, id, "");
-            }
-        });
+        return run(() ->
+                isEtcd()
+                        ? alarm(AlarmRequest.AlarmAction.DEACTIVATE, id)
+                        : fence(StandbyFenceRequest.Action.LIFT, id, ""));
     }
 
     private List<AlarmMember> alarm(AlarmRequest.AlarmAction action, long id)
@@ -273,7 +270,7 @@ final class EtcdControl implements SourceControl {
             if (isEtcd()) {
                 throw StandbyException.refused("the source is etcd, which cannot follow");
             }
-            callJangada(
+            return callJangada(
                     StandbyGrpc.getProbeMethod(),
                     StandbyProbeRequest.newBuilder()
                             .setEndpoints(endpoints)
@@ -288,15 +285,12 @@ final class EtcdControl implements SourceControl {
             if (isEtcd()) {
                 throw StandbyException.refused("it is etcd");
             }
-            if (!callJangada(
-                            StandbyGrpc.getRejoinMethod(),
-                            StandbyRejoinRequest.newBuilder()
-                                    .setEndpoints(endpoints)
-                                    .setFenceId(fenceId)
-                                    .build())
-                    .getFollows()) {
+            var request =
+                    StandbyRejoinRequest.newBuilder().setEndpoints(endpoints).setFenceId(fenceId);
+            if (!callJangada(StandbyGrpc.getRejoinMethod(), request.build()).getFollows()) {
                 throw StandbyException.refused("it has changes of its own");
             }
+            return true;
         });
     }
 
@@ -316,16 +310,7 @@ final class EtcdControl implements SourceControl {
         }
     }
 
-    private interface Action {
-        void run() throws StatusException;
-    }
-
-    private CompletableFuture<Void> run(Action action) {
-        return connection
-                .start(() -> {
-                    action.run();
-                    return true;
-                })
-                .thenApply(_ -> null);
+    private CompletableFuture<Void> run(EtcdConnection.Call<?> call) {
+        return connection.start(call).thenApply(_ -> null);
     }
 }

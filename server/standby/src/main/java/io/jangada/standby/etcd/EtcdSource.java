@@ -2,6 +2,7 @@ package io.jangada.standby.etcd;
 
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
+import io.jangada.embedded.internal.LibraryDirectory;
 import io.jangada.standby.etcd.SourceSettings.Endpoint;
 import io.jangada.standby.source.Source;
 import io.jangada.standby.source.SourceConnection;
@@ -75,7 +76,7 @@ public final class EtcdSource implements Source {
         this.identity = loadIdentity(settings);
         this.trust = settings.caCertificates() == null ? null : loadTrust(settings);
 
-        SnapshotDownload.deleteAll(scratchDirectory);
+        LibraryDirectory.deleteTree(scratchDirectory);
     }
 
     /**

@@ -1,8 +1,5 @@
 package io.jangada.standby.etcd;
 
-import com.google.common.io.MoreFiles;
-import com.google.common.io.RecursiveDeleteOption;
-
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import io.jangada.api.etcdserverpb.MaintenanceGrpc;
@@ -42,13 +39,6 @@ final class SnapshotDownload implements AutoCloseable {
 
     SnapshotDownload(Path directory) {
         this.directory = directory;
-    }
-
-    /** Deletes what an earlier process has left. */
-    static void deleteAll(Path directory) throws IOException {
-        if (Files.isDirectory(directory)) {
-            MoreFiles.deleteRecursively(directory, RecursiveDeleteOption.ALLOW_INSECURE);
-        }
     }
 
     synchronized void fetch(SourceChannel channel)

@@ -112,6 +112,10 @@ public final class Demotion {
         });
     }
 
+    void failAll(StandbyException why) {
+        running.forEach(result -> result.completeExceptionally(why));
+    }
+
     private boolean isNewStandby() {
         StandbyState state = context.machine().state();
         return state.isStandby()

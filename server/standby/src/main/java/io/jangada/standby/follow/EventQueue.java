@@ -71,12 +71,4 @@ final class EventQueue {
         newest.clear();
         newestBytes = 0;
     }
-
-    long spooledBytes() {
-        return spool.bytes();
-    }
-
-    void close() {
-        spool.close();
-    }
 }

@@ -182,17 +182,10 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
                                         .formatted(revision, last));
                     }
                     monitor.onApplied();
-                    return link.tryPropose(
-                            new StandbyCommand.TakeOver(
-                                    revision,
-                                    false,
-                                    newFork(link.context, fenceId, Fork.Jump.GAP),
-                                    monitor.mark()));
-                })
-                .thenAccept(hadEffect -> {
-                    if (!hadEffect) {
-                        throw StandbyException.failed("the promotion was overtaken");
-                    }
+                    Fork fork = newFork(link.context, fenceId, Fork.Jump.GAP);
+                    return link.propose(
+                            new StandbyCommand.TakeOver(revision, false, fork, monitor.mark()),
+                            "the promotion was overtaken");
                 });
     }
 

@@ -180,12 +180,7 @@ final class Rejoin {
         StandbyCommand follow =
                 new StandbyCommand.Follow(revision, state.fence().id(), route, mark, keepsStore);
         return (undoesPromotion ? link.askControl(SourceControl::resume) : Scope.done())
-                .thenCompose(_ -> link.tryPropose(follow))
-                .thenApply(hadEffect -> {
-                    if (!hadEffect) {
-                        throw StandbyException.failed("this cluster has changed meanwhile");
-                    }
-                    return new RejoinResult(true, shared, revision, !keepsStore);
-                });
+                .thenCompose(_ -> link.propose(follow, "this cluster has changed meanwhile"))
+                .thenApply(_ -> new RejoinResult(true, shared, revision, !keepsStore));
     }
 }

@@ -201,7 +201,7 @@ final class RevisionStream {
         return new StandbyException(
                 Kind.COMPACTED,
                 "%s, and the standby has no room for more than %d bytes of waiting events"
-                        .formatted(cause, reader.queue.spooledBytes()));
+                        .formatted(cause, reader.spool.bytes()));
     }
 
     /** Another copy is no remedy if the last one has just ended this way. */

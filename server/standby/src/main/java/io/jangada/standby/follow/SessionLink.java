@@ -84,10 +84,15 @@ final class SessionLink {
 
     /** Completes when this member has applied the command, and fails unless it had its effect. */
     CompletableFuture<Void> propose(StandbyCommand command) {
+        return propose(command, "another member has begun to follow");
+    }
+
+    /** Like the above, with the reason for a command that has had no effect. */
+    CompletableFuture<Void> propose(StandbyCommand command, String reason) {
         return tryPropose(command)
                 .thenAccept(hadEffect -> {
                     if (!hadEffect) {
-                        throw StandbyException.failed("another member has begun to follow");
+                        throw StandbyException.failed(reason);
                     }
                 });
     }

@@ -474,8 +474,10 @@ public final class SourceFollower implements Agent, AutoCloseable {
     @Override
     public void close() {
         term = 0;
-        endLeadership(StandbyException.failed("this member is stopping"));
+        StandbyException stopping = StandbyException.failed("this member is stopping");
+        endLeadership(stopping);
         oldSource.update(StandbyState.NONE);
-        loop.failRequests(StandbyException.failed("this member is stopping"));
+        demotion.failAll(stopping);
+        verifier.fail(stopping);
     }
 }

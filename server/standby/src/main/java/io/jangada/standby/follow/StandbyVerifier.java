@@ -57,6 +57,12 @@ final class StandbyVerifier {
         return running;
     }
 
+    void fail(StandbyException why) {
+        if (running != null) {
+            running.completeExceptionally(why);
+        }
+    }
+
     private final class Run {
         private final SessionLink link = new SessionLink(context, loop);
         private final Pin pin = link.store().pin();

@@ -4,7 +4,6 @@ import io.jangada.node.internal.runtime.Agent;
 import io.jangada.node.internal.runtime.Clock;
 import io.jangada.standby.source.StandbyException;
 
-import java.util.ArrayDeque;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +28,6 @@ final class TaskLoop {
     private final Runnable wake;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Queue<Timer> timers = new PriorityQueue<>();
-    private final Queue<CompletableFuture<?>> requests = new ArrayDeque<>();
     private long nextSequence;
 
     TaskLoop(Clock clock, Runnable wake) {
@@ -49,21 +47,9 @@ final class TaskLoop {
      */
     <T> CompletableFuture<T> call(Supplier<CompletableFuture<T>> request) {
         return CompletableFuture.completedFuture(request)
-                .thenComposeAsync(this::start, this::execute)
+                .thenComposeAsync(Supplier::get, this::execute)
                 .exceptionallyCompose(
                         thrown -> CompletableFuture.failedFuture(StandbyException.of(thrown)));
-    }
-
-    private <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> request) {
-        requests.removeIf(CompletableFuture::isDone);
-        CompletableFuture<T> started = request.get();
-        requests.add(started);
-        return started;
-    }
-
-    /** Fails the requests that are in progress. */
-    void failRequests(StandbyException why) {
-        requests.forEach(request -> request.completeExceptionally(why));
     }
 
     void schedule(long delayNanos, Runnable task) {

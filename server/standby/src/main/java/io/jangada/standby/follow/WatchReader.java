@@ -2,6 +2,7 @@ package io.jangada.standby.follow;
 
 import io.jangada.kv.KeyValue;
 import io.jangada.standby.source.SourceConnection;
+import io.jangada.standby.source.Spool;
 import io.jangada.standby.source.StandbyException;
 import io.jangada.standby.source.StandbyException.Kind;
 
@@ -17,6 +18,7 @@ final class WatchReader {
     /** The end of a revision, and how many keys the watch's events up to it have added. */
     record Boundary(long revision, long growth) {}
 
+    final Spool spool;
     final EventQueue queue;
 
     private final SessionLink link;
@@ -48,7 +50,8 @@ final class WatchReader {
         cost =
                 new CatchUpCost(
                         costs, link.store().bytes(), monitor.sourceRevision() - startRevision);
-        queue = new EventQueue(link.connection().newSpool(), link.context.pieceBytes());
+        spool = link.connection().newSpool();
+        queue = new EventQueue(spool, link.context.pieceBytes());
         complete = received = new Boundary(startRevision, 0);
         watch = link.connection().watch(startRevision + 1, inFragments);
         fetchUnlessBehind(monitor.sourceRevision());
@@ -141,7 +144,7 @@ final class WatchReader {
 
     void close() {
         stop(StandbyException.failed("the watch is closed"));
-        queue.close();
+        spool.close();
     }
 
     /** Call it once a second. It throws if the source has owed a revision for too long. */
