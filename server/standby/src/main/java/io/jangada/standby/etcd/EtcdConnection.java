@@ -18,7 +18,6 @@ import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.raft.Bytes;
-import io.jangada.raft.Snapshot;
 import io.jangada.standby.source.Forwarded;
 import io.jangada.standby.source.SourceConnection;
 import io.jangada.standby.source.SourceControl;

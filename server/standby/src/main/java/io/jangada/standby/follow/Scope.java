@@ -19,18 +19,10 @@ final class Scope {
     }
 
     <T> CompletableFuture<T> await(CompletableFuture<T> outside) {
-        CompletableFuture<T> inside = new CompletableFuture<>();
-        CompletableFuture<?> _ =
-                outside.whenComplete((result, failure) ->
-                        loop.execute(
-                                ifOpen(() -> {
-                                    if (failure == null) {
-                                        inside.complete(result);
-                                    } else {
-                                        inside.completeExceptionally(failure);
-                                    }
-                                })));
-        return inside;
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        Runnable resume = ifOpen(() -> turn.complete(null));
+        CompletableFuture<?> _ = outside.whenComplete((_, _) -> loop.execute(resume));
+        return turn.thenCompose(_ -> outside);
     }
 
     CompletableFuture<Void> sleep(Duration time) {

@@ -96,19 +96,9 @@ public record StandbyState(
 
     /** Keeps nothing of the previous source, but for the counter of the fences. */
     StandbyState assigned(long newToken, Route newRoute, SourceMark newMark, boolean keepsStore) {
-        return new StandbyState(
-                Phase.FOLLOWING,
-                newToken,
-                source,
-                keepsStore,
-                newMark,
-                AuthStamp.NONE,
-                Transfer.NONE,
-                "",
-                Promotion.NONE,
-                newRoute,
-                attempt.givenUp(),
-                Fence.NONE);
+        return NONE.with(Phase.FOLLOWING, newToken, source, keepsStore, "", newMark)
+                .with(newRoute)
+                .with(attempt.givenUp());
     }
 
     /** Replaces the component that has the type of {@code part}. */
