@@ -25,6 +25,7 @@ final class ServerThreadsTest {
                         "backup.archive.s3.S3Connection",
                         "server.console.PeerReports",
                         "server.etcd.maintenance.MaintenanceService",
+                        "server.etcd.rpc.Forwarding",
                         "server.etcd.session.SessionService",
                         "server.monitor.BlockingGauge",
                         // Threads of the process, which precede or outlive a member.

@@ -328,14 +328,17 @@ public final class LeaseExpirer {
         lease.revocationPending = true;
         long token = ownerToken;
         CompletableFuture<Duration> asked = host.leaseLeftAtOldSource(lease.id);
-        CompletableFuture<?> _ =
-                asked.thenAcceptAsync(
-                        left -> {
-                            if (ownerToken == token && verifyStillGranted(lease)) {
-                                revokeOrExtend(lease, left);
-                            }
-                        },
-                        asked.isDone() ? Runnable::run : thread);
+        Runnable decide =
+                () -> {
+                    if (ownerToken == token && verifyStillGranted(lease)) {
+                        revokeOrExtend(lease, asked.join());
+                    }
+                };
+        if (asked.isDone()) {
+            decide.run();
+        } else {
+            CompletableFuture<?> _ = asked.thenRun(() -> thread.execute(decide));
+        }
     }
 
     private void revokeOrExtend(TrackedLease lease, Duration left) {
