@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -65,6 +66,10 @@ final class KubeadmIT {
     private static TestProcess migrate(KubeadmNode node, ManualPage page) throws IOException {
         TestProcess etcd = node.startEtcd();
         TestProcess standby = node.startStandby();
+        String onEtcd = Files.readString(node.manifest("kube-apiserver"));
+        page.steps("Move the API servers").forEach(page::run);
+        page.steps("Back to etcd before the promotion").forEach(page::run);
+        assertThat(node.manifest("kube-apiserver")).hasContent(onEtcd);
         page.steps("Move the API servers").forEach(page::run);
         page.steps("Promote").forEach(page::run);
         KubeadmNode.stop(etcd);
@@ -81,8 +86,9 @@ final class KubeadmIT {
         server.create(SHOP + "/secrets", "metadata: {name: login}");
         server.create(SHOP + "/services", "{metadata: {name: web}, spec: {ports: [{port: 80}]}}");
         Await.sparingly("the controllers run", () -> server.has(SHOP + "/serviceaccounts/default"));
-        Instant before = Instant.now().plusSeconds(2);
-        Await.until("that time has passed", () -> Instant.now().isAfter(before.plusSeconds(2)));
+        // A time stands for a revision of up to two seconds earlier.
+        Instant before = Instant.now().plusSeconds(3);
+        Await.until("that time has passed", () -> Instant.now().isAfter(before));
         page.replace("2030-01-31T12:00:00Z", before.toString());
         server.delete(SHOP);
         server.create(MAPS, "metadata: {name: newer}");
