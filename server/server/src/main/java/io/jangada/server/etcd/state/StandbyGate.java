@@ -104,7 +104,7 @@ public final class StandbyGate {
                 .withDescription(
                         fence.isRaised()
                                 ? "jangada: " + describe(fence)
-                                : "jangada: this cluster is a read-only standby of %s; send the request there, or promote the standby"
+                                : "jangada: this cluster is a read-only standby of %s; send the request there, give this member --follow-forward, or promote the standby"
                                         .formatted(source()))
                 .asRuntimeException();
     }

@@ -214,7 +214,8 @@ final class StandbyTest {
                         Status.Code.FAILED_PRECONDITION,
                         "jangada: this cluster is a read-only standby of "
                                 + etcd.endpoint()
-                                + "; send the request there, or promote the standby");
+                                + "; send the request there, give this member --follow-forward, or"
+                                + " promote the standby");
                 assertThat(standby.body("/metrics"))
                         .contains(
                                 "jangada_standby_state{state=\"following\"} 1",
