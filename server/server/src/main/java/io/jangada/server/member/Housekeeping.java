@@ -22,7 +22,6 @@ import io.jangada.server.etcd.standby.StandbyPeerCalls;
 import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.kubernetes.PodLifecycle;
 import io.jangada.server.schedule.BackgroundJobs;
-import io.jangada.standby.source.Source;
 
 import java.security.SecureRandom;
 import java.time.InstantSource;
@@ -58,7 +57,6 @@ final class Housekeeping implements AutoCloseable {
             ServerConfig config,
             MemberState state,
             StandbyPeerCalls standbyPeers,
-            Source source,
             ForkGate forkGate,
             Stop stop,
             Runnable onTrustChanged) {
@@ -82,7 +80,7 @@ final class Housekeeping implements AutoCloseable {
                             readinessSlot.wake();
                         });
         StandbyParts standby =
-                new StandbyParts(config, source, state, standbyPeers, background, stop);
+                new StandbyParts(config, state, standbyPeers, background, stop);
         BackgroundJobs.Slot historySlot = background.newSlot("beginning a history");
         HistoryStarter history =
                 new HistoryStarter(

@@ -49,7 +49,6 @@ import io.jangada.server.etcd.maintenance.StopAdvisor;
 import io.jangada.server.etcd.rpc.RequestExecutor;
 import io.jangada.server.etcd.rpc.ServiceLimits;
 import io.jangada.server.etcd.session.SessionService;
-import io.jangada.server.etcd.standby.DirectTraffic;
 import io.jangada.server.etcd.standby.StandbyPeerCalls;
 import io.jangada.server.etcd.standby.StandbyService;
 import io.jangada.server.etcd.state.Replica;
@@ -126,10 +125,10 @@ final class MemberServices implements AutoCloseable {
             state.removed.connect(audit::abort);
         }
         PeerTransport transport = lifecycle.transport();
-        StandbyPeerCalls standbyPeers = new StandbyPeerCalls(replica, transport::ask);
+        StandbyPeerCalls standbyPeers = new StandbyPeerCalls(replica, transport::ask, source);
         housekeeping =
                 new Housekeeping(
-                        config, state, standbyPeers, source, forkGate, stop, this::followReadiness);
+                        config, state, standbyPeers, forkGate, stop, this::followReadiness);
         leaseRenewals =
                 new LeaseRenewalBatcher(
                         replica,
@@ -142,14 +141,13 @@ final class MemberServices implements AutoCloseable {
                 new PeerReports(replica, transport::ask, state.clock::now, this::backupStatus);
         StopCheck stopCheck =
                 new StopCheck(replica.node(), lifecycle, () -> replica.serving().readiness());
-        DirectTraffic traffic = new DirectTraffic(replica, transport::ask, source);
-        PeerRpcHandler calls = traffic.answerBefore(leaseRenewals::handlePeerRequest);
+        PeerRpcHandler calls = leaseRenewals::handlePeerRequest;
         calls = LostEntriesRpc.answerBefore(replica.historyAlarms(), calls);
         calls = standbyPeers.answerBefore(calls);
         calls = peerReports.answerBefore(LineageRpc.answerBefore(state.spool, calls));
         transport.setRequestHandler(stopCheck.answerBefore(calls));
         tracing = config.tracing() == null ? null : new Tracing(config.tracing());
-        services = services(config, lifecycle, timeout, stopCheck, standbyPeers, traffic);
+        services = services(config, lifecycle, timeout, stopCheck, standbyPeers);
         ContinuousBackupConfig target = config.continuousBackup();
         backup =
                 target == null
@@ -199,8 +197,7 @@ final class MemberServices implements AutoCloseable {
             MemberLifecycle<?> lifecycle,
             Duration timeout,
             StopCheck stopCheck,
-            StandbyPeerCalls standbyPeers,
-            DirectTraffic traffic) {
+            StandbyPeerCalls standbyPeers) {
         MemoryAccount memory = state.memory;
         ServerStateMachine machine = state.machine;
         Supplier<AuthStore> auth = state.store.database()::auth;
@@ -246,7 +243,7 @@ final class MemberServices implements AutoCloseable {
                         new SessionService(executor),
                         new KeysService(executor),
                         new ActivityService(activity, executor::header, memory.advice()),
-                        new StandbyService(executor, standbyPeers, traffic),
+                        new StandbyService(executor, standbyPeers),
                         health)
                 .forEach(service -> all.addAll(ServiceMethods.of(service)));
         return new Services(

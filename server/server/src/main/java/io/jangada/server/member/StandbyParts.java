@@ -21,7 +21,6 @@ import io.jangada.standby.follow.FollowContext;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceForwarder;
 import io.jangada.standby.follow.StandbyHost;
-import io.jangada.standby.source.Source;
 import io.jangada.standby.state.StandbyMachine;
 import io.jangada.standby.state.StandbyState;
 
@@ -88,7 +87,6 @@ final class StandbyParts {
 
     StandbyParts(
             ServerConfig config,
-            Source source,
             MemberState state,
             StandbyPeerCalls peers,
             BackgroundJobs background,
@@ -101,7 +99,7 @@ final class StandbyParts {
                 new FollowContext(
                         new ReplicaHost(replica),
                         machine,
-                        source,
+                        peers.source(),
                         state.clock,
                         InstantSource.system(),
                         new SecureRandom()::nextLong,

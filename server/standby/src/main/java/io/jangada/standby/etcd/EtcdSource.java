@@ -27,13 +27,10 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 import javax.net.ssl.HttpsURLConnection;
 
@@ -50,12 +47,11 @@ public final class EtcdSource implements Source {
     private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
     private static final int METRICS_BYTES_MAX = 2 << 20;
-    private static final Pattern MEMBER_METRIC = Pattern.compile("\netcd_server_id\\{\\S+ 1");
 
     private final SourceSettings settings;
     private final String configured;
     private final Path scratchDirectory;
-    private final CallCounts counts = new CallCounts();
+    private final DirectTraffic traffic = new DirectTraffic();
     private final EndpointRotation rotation = new EndpointRotation();
 
     private final @Nullable Identity identity;
@@ -148,33 +144,21 @@ public final class EtcdSource implements Source {
                 new Members(this, given));
     }
 
-    /** This member's own calls. */
-    public CallCounts counts() {
-        return counts;
+    public DirectTraffic traffic() {
+        return traffic;
     }
 
-    /**
-     * Returns the {@link CallCounts} of each of the source's members that shows its metrics within
-     * two seconds. It blocks.
-     */
-    public Map<String, long[]> readCounts(String endpoints, List<String> members) {
-        List<CompletableFuture<String>> pages =
-                EndpointRotation.withMembers(settings.parse(endpoints), members).stream()
-                        .map(endpoint ->
-                                CompletableFuture.supplyAsync(
-                                                () -> readMetrics(endpoint),
-                                                Thread::startVirtualThread)
-                                        .completeOnTimeout(
-                                                "", CONNECT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
-                        .toList();
-        Map<String, long[]> found = new HashMap<>();
-        for (CompletableFuture<String> page : pages) {
-            Matcher member = MEMBER_METRIC.matcher(page.join());
-            if (member.find()) {
-                found.put(member.group(), CallCounts.parse(page.join()));
-            }
-        }
-        return found;
+    /** Reads each member's counts of calls, which are empty unless they come within two seconds. */
+    public List<CompletableFuture<Map<String, long[]>>> readCounts(
+            String endpoints, List<String> members) {
+        return EndpointRotation.withMembers(settings.parse(endpoints), members).stream()
+                .map(endpoint ->
+                        CompletableFuture.supplyAsync(
+                                        () -> DirectTraffic.parse(readMetrics(endpoint)),
+                                        Thread::startVirtualThread)
+                                .completeOnTimeout(
+                                        Map.of(), CONNECT_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                .toList();
     }
 
     /** A page that is cut off could lack the calls that have ended, so it counts as none. */
@@ -220,7 +204,7 @@ public final class EtcdSource implements Source {
                         .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                         .disableServiceConfigLookUp()
                         .disableRetry()
-                        .intercept(counts)
+                        .intercept(traffic)
                         .directExecutor()
                         .proxyDetector(_ -> null);
         if (endpoint.isTls()) {

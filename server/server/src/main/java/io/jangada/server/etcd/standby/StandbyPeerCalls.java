@@ -9,6 +9,9 @@ import io.jangada.raft.ServerId;
 import io.jangada.server.etcd.lease.LeaseRenewalBatcher.PeerRpc;
 import io.jangada.server.etcd.state.MemberView.MemberInfo;
 import io.jangada.server.etcd.state.Replica;
+import io.jangada.server.etcd.state.StandbyGate;
+import io.jangada.standby.etcd.DirectTraffic;
+import io.jangada.standby.etcd.EtcdSource;
 import io.jangada.standby.follow.PromotionMode;
 import io.jangada.standby.follow.SourceFollower;
 import io.jangada.standby.follow.SourceForwarder;
@@ -35,8 +38,12 @@ import java.util.function.Function;
  * <p>A probe is a tag, a cluster ID and endpoints. The response says why a member cannot follow
  * them.
  */
-public record StandbyPeerCalls(Replica replica, PeerRpc peers) implements SourceForwarder.Cluster {
+public record StandbyPeerCalls(Replica replica, PeerRpc peers, EtcdSource source)
+        implements SourceForwarder.Cluster {
     private static final String STATUS = "SS";
+
+    /** Any member responds to this with its {@link DirectTraffic#counts}. */
+    private static final Bytes COUNTS = Bytes.utf8("ST");
 
     /** What the leader does for each request, before it responds with its status. */
     private static final Map<String, Function<SourceFollower, CompletableFuture<?>>> ACTIONS =
@@ -68,6 +75,19 @@ public record StandbyPeerCalls(Replica replica, PeerRpc peers) implements Source
     /** Falls back on what this member knows. */
     CompletableFuture<StandbyStatusResponse> status() {
         return askLeader(STATUS, STATUS_TIMEOUT).exceptionally(_ -> ownStatus());
+    }
+
+    CompletableFuture<String> describeDirectCalls() {
+        StandbyGate gate = replica.standby();
+        return DirectTraffic.describe(
+                () -> replica.memberView().entries().stream().map(this::askCounts).toList(),
+                () -> source.readCounts(gate.source(), gate.sourceMembers()));
+    }
+
+    private CompletableFuture<Bytes> askCounts(MemberInfo member) {
+        return member.id().equals(replica.self())
+                ? CompletableFuture.completedFuture(source.traffic().counts())
+                : ask(member.id(), COUNTS, STATUS_TIMEOUT);
     }
 
     CompletableFuture<StandbyStatusResponse> promote(PromotionMode mode) {
@@ -195,6 +215,8 @@ public record StandbyPeerCalls(Replica replica, PeerRpc peers) implements Source
                                 .exceptionally(
                                         thrown -> Bytes.utf8(StandbyException.of(thrown).reason()))
                                 .thenAccept(callback);
+            } else if (request.equals(COUNTS)) {
+                callback.accept(source.traffic().counts());
             } else {
                 others.answer(from, request, callback);
             }

@@ -32,8 +32,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /** Serves the {@code standby} commands, and the calls of a standby to its source. */
-public record StandbyService(
-        RequestExecutor executor, StandbyPeerCalls peers, DirectTraffic traffic)
+public record StandbyService(RequestExecutor executor, StandbyPeerCalls peers)
         implements StandbyGrpc.AsyncService {
     /** Each attempt goes to the other cluster's next endpoint. */
     private static final int SOURCE_ATTEMPTS = 3;
@@ -45,7 +44,7 @@ public record StandbyService(
     public void status(StandbyStatusRequest request, StreamObserver<StandbyStatusResponse> out) {
         CompletableFuture<String> direct =
                 request.getMeasureDirectCalls() && executor.replica().standby().hasSource()
-                        ? traffic.describe()
+                        ? peers.describeDirectCalls()
                         : CompletableFuture.completedFuture("");
         CompletableFuture<StandbyStatusResponse> status =
                 peers.status()
