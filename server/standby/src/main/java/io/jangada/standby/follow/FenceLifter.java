@@ -14,30 +14,20 @@ import java.util.concurrent.CompletableFuture;
  * Lifts the fences of the attempts that this standby has given up. It keeps looking, because the
  * request that raises one may arrive at the source at any later time.
  */
-final class FenceLifter {
+final class FenceLifter extends PeriodicCall {
     private static final System.Logger LOG = System.getLogger(FenceLifter.class.getName());
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     /** Each try goes to the source's next endpoint. */
     private static final int FAILURES_TO_REPORT = 3;
 
-    private final PeriodicCall call;
     private Attempt attempt = Attempt.NONE;
     private boolean isLifted;
     private int failures;
     private String failure = "";
 
     FenceLifter(FollowContext context, TaskLoop loop) {
-        call =
-                new PeriodicCall(
-                        context,
-                        loop,
-                        INTERVAL,
-                        this::lift,
-                        thrown -> {
-                            failures++;
-                            failure = thrown.reason();
-                        });
+        super(context, loop, INTERVAL);
     }
 
     /**
@@ -49,13 +39,20 @@ final class FenceLifter {
             attempt = now;
             isLifted = false;
             failures = 0;
-            call.setRunning(false);
-            call.setRunning(now.hasGivenUp(now.fenceId()) && now.fenceId() != 0);
+            setRunning(false);
+            setRunning(now.hasGivenUp(now.fenceId()) && now.fenceId() != 0);
         }
     }
 
-    private CompletableFuture<Void> lift(SessionLink link) {
-        if (link.context.endpoints().isEmpty()) {
+    @Override
+    void onFailure(StandbyException why) {
+        failures++;
+        failure = why.reason();
+    }
+
+    @Override
+    CompletableFuture<Void> runRound(SessionLink link) {
+        if (context.endpoints().isEmpty()) {
             failures = FAILURES_TO_REPORT;
             throw StandbyException.failed("the leader " + FollowContext.NO_SOURCE);
         }

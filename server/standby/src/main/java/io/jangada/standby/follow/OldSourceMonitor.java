@@ -6,26 +6,19 @@ import io.jangada.standby.source.SourceControl;
 import io.jangada.standby.source.SourceControl.Description;
 import io.jangada.standby.source.SourceControl.Role;
 import io.jangada.standby.source.StandbyException;
-import io.jangada.standby.state.Promotion;
 import io.jangada.standby.state.Promotion.OldSource;
-import io.jangada.standby.state.StandbyCommand;
 import io.jangada.standby.state.StandbyState;
 
 import org.jspecify.annotations.Nullable;
 
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Watches the source of a promoted standby. It records what that source has taken since, and finds
- * the leases that clients still renew there. After a switchover, it makes the source follow. It
- * raises a planned promotion's fence on etcd again, but no other: a forced one may be a drill.
+ * Watches the source of a promoted standby, with an {@link OldSourceCheck} each second. It finds
+ * the leases that clients still renew there. After a switchover, it makes the source follow.
  */
-final class OldSourceMonitor {
-    private static final System.Logger LOG = System.getLogger(OldSourceMonitor.class.getName());
+final class OldSourceMonitor extends PeriodicCall {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /** For how long a source is watched that no flag names, so that no operator can remove it. */
@@ -36,16 +29,12 @@ final class OldSourceMonitor {
 
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LEASE_RETRY = Duration.ofMillis(250);
-    private static final int REPLACED_CLUSTER_VERSION = 5;
 
     /** Each try goes to the source's next endpoint. */
     private static final int HAND_OVER_TRIES = 3;
 
-    private final FollowContext context;
-    private final TaskLoop loop;
-    private final PeriodicCall call;
     private volatile String fenceProblem = "";
-    private @Nullable CompletableFuture<Void> handOver;
+    private CompletableFuture<Void> handOver = Scope.done();
     private int failures;
 
     /** When the old source counts as stopped, unless it responds before. */
@@ -57,29 +46,14 @@ final class OldSourceMonitor {
     private @Nullable SessionLink renewing;
 
     OldSourceMonitor(FollowContext context, TaskLoop loop) {
-        this.context = context;
-        this.loop = loop;
-        this.call = new PeriodicCall(context, loop, INTERVAL, this::check, this::onFailure);
-    }
-
-    /** Says what the promoted cluster lacks of its old source; empty if nothing is known. */
-    private static String describe(StandbyState state) {
-        Promotion promotion = state.promotion();
-        long last = promotion.lastRevision();
-        if (promotion.oldSource() != OldSource.FOLLOWS && state.mark().revision() > last) {
-            return "the old source has changes that this cluster lacks, in its revisions %d to %d"
-                    .formatted(last + 1, state.mark().revision());
-        }
-        return promotion.oldSource() == OldSource.HAS_OTHER_USERS
-                ? "the old source has changes of users or roles that this cluster lacks"
-                : "";
+        super(context, loop, INTERVAL);
     }
 
     /** Any thread may call this. */
     String problem(StandbyState state) {
-        return Stream.of(describe(state), fenceProblem)
-                .filter(text -> !text.isEmpty())
-                .collect(Collectors.joining("; "));
+        String loss = OldSourceCheck.describeLoss(state);
+        String fence = fenceProblem;
+        return loss.isEmpty() || fence.isEmpty() ? loss + fence : loss + "; " + fence;
     }
 
     private boolean hasOldSource(StandbyState state) {
@@ -93,7 +67,7 @@ final class OldSourceMonitor {
     boolean isWanted(StandbyState state) {
         long ageMillis = context.wallClock().millis() - state.promotion().timeMillis();
         return hasOldSource(state)
-                && (handOver != null
+                && (!handOver.isDone()
                         || state.route().assigned().isEmpty()
                         || ageMillis < DURATION.toMillis());
     }
@@ -132,30 +106,26 @@ final class OldSourceMonitor {
             fenceProblem = "";
             silentAtNanos = context.clock().now() + SILENCE_MAX.toNanos();
         }
-        call.setRunning(runs);
+        setRunning(runs);
         if (!runs) {
-            endHandOver(
-                    state.promotion().oldSource() == OldSource.FOLLOWS
-                            ? null
-                            : StandbyException.failed("the leader has changed"));
+            boolean follows = state.promotion().oldSource() == OldSource.FOLLOWS;
+            Scope.end(handOver, follows ? null : StandbyException.failed("the leader has changed"));
         }
     }
 
     /** Completes when the old source follows this cluster. Call {@link #update} afterwards. */
     CompletableFuture<Void> handOver() {
         StandbyState state = context.machine().state();
-        if (state.promotion().oldSource() != OldSource.FOLLOWS
-                && (!state.attempt().isActive()
-                        || state.promotion().isForced()
-                        || state.promotion().oldSource() == OldSource.REPLACED
-                        || context.endpoints().isEmpty())) {
+        OldSource old = state.promotion().oldSource();
+        if (old != OldSource.FOLLOWS
+                && (!wasFenced(state) || old == OldSource.REPLACED || context.endpoints().isEmpty())) {
             throw cannotHandOver("it was not fenced, or the leader " + FollowContext.NO_SOURCE);
         }
-        if (handOver == null) {
+        if (handOver.isDone()) {
             handOver = new CompletableFuture<>();
             failures = 0;
             renewing = null;
-            call.setRunning(false);
+            setRunning(false);
         }
         return handOver;
     }
@@ -167,154 +137,59 @@ final class OldSourceMonitor {
                         + "; run \"jangada standby rejoin\" there");
     }
 
-    private void endHandOver(@Nullable StandbyException failure) {
-        CompletableFuture<Void> ended = handOver;
-        handOver = null;
-        if (ended != null && failure == null) {
-            ended.complete(null);
-        } else if (ended != null) {
-            ended.completeExceptionally(failure);
-        }
+    private static boolean wasFenced(StandbyState state) {
+        return state.attempt().isActive() && !state.promotion().isForced();
     }
 
-    private void onFailure(StandbyException failure) {
+    @Override
+    void onFailure(StandbyException failure) {
         renewing = null;
         if (context.clock().now() - silentAtNanos >= 0) {
             fenceProblem = "";
         }
         if (++failures >= HAND_OVER_TRIES) {
-            endHandOver(cannotHandOver(failure.reason()));
+            handOver.completeExceptionally(cannotHandOver(failure.reason()));
         }
     }
 
-    private CompletableFuture<Void> check(SessionLink link) {
+    @Override
+    CompletableFuture<Void> runRound(SessionLink link) {
         StandbyState state = link.state();
         CompletableFuture<Position> asked = link.ask(SourceConnection::position);
         if (link.equals(renewing)) {
             // A member that hangs must give way to the next before the source counts as silent.
-            loop.schedule(
-                    READ_TIMEOUT.toNanos(),
-                    () ->
-                            asked.completeExceptionally(
-                                    StandbyException.failed("it has fallen silent")));
+            StandbyException silence = StandbyException.failed("it has fallen silent");
+            loop.schedule(READ_TIMEOUT.toNanos(), () -> asked.completeExceptionally(silence));
         }
         return asked.thenCompose(position -> {
             if (position.clusterId() != state.mark().clusterId()) {
                 throw StandbyException.failed("its endpoints lead to another cluster");
             }
-            return link.askControl(SourceControl::describe)
-                    .thenCompose(source -> judge(link, state, position, source));
+            var check = new OldSourceCheck(link, state, position, text -> fenceProblem = text);
+            return link.askControl(SourceControl::describe).thenCompose(old -> judge(check, old));
         });
     }
 
-    private CompletableFuture<Void> judge(
-            SessionLink link, StandbyState state, Position position, Description source) {
-        long firstRevision = state.promotion().firstRevision();
-        if (source.histories().all().stream()
-                .anyMatch(history -> history.firstRevision() == firstRevision)) {
+    private CompletableFuture<Void> judge(OldSourceCheck check, Description source) {
+        StandbyState state = check.state();
+        long first = state.promotion().firstRevision();
+        if (source.histories().all().stream().anyMatch(each -> each.firstRevision() == first)) {
             if (source.role() != Role.STANDBY) {
                 throw StandbyException.failed(
                         "its endpoints lead to this cluster, or to a successor");
             }
-            return report(link, state, 0, OldSource.FOLLOWS);
+            return check.report(0, OldSource.FOLLOWS);
         }
-        boolean swaps =
-                state.attempt().isSwitchover()
-                        && state.attempt().isActive()
-                        && !state.promotion().isForced();
-        if (handOver != null || (swaps && source.role() == Role.FENCED)) {
-            return link.askControl(old ->
-                            old.follow(context.host().clientUrls(), state.attempt().fenceId()))
-                    .thenCompose(_ -> report(link, state, 0, OldSource.FOLLOWS));
+        boolean isFenced = source.role() == Role.FENCED;
+        if (!handOver.isDone() || (isFenced && wasFenced(state) && state.attempt().isSwitchover())) {
+            return check.makeFollow();
         }
         // A fenced Jangada renews no lease.
-        renewing = source.role() == Role.FENCED ? null : link;
-        silentAtNanos = context.clock().now() + (renewing == null ? 0 : SILENCE_MAX.toNanos());
-        boolean wasFenced = state.attempt().isActive() && !state.promotion().isForced();
-        if (!wasFenced || source.role() != Role.ETCD) {
-            return reportChanges(link, state, position);
-        }
-        return new SourceMonitor(link, state.mark())
-                .hasSameLog(position)
-                .thenCompose(hasSameLog ->
-                        hasSameLog && position.revision() >= state.mark().revision()
-                                ? keepFenced(link, state, position)
-                                        .thenCompose(_ -> reportChanges(link, state, position))
-                                : reportReplaced(link, state));
-    }
-
-    /** Only a snapshot of this cluster is likely to have brought etcd to its first revision. */
-    private CompletableFuture<?> keepFenced(
-            SessionLink link, StandbyState state, Position position) {
-        long id = state.attempt().fenceId();
-        return link.askControl(SourceControl::fences)
-                .thenCompose(fences -> {
-                    if (fences.contains(id)
-                            || position.revision() >= state.promotion().firstRevision()) {
-                        fenceProblem = "";
-                        return Scope.done();
-                    }
-                    return PlannedPromotion.fence(link, id)
-                            .thenRun(() ->
-                                    LOG.log(
-                                            Level.WARNING,
-                                            "the old source's fence was lifted, and is raised"
-                                                    + " again"))
-                            .exceptionallyCompose(thrown -> {
-                                StandbyException failure = StandbyException.of(thrown);
-                                fenceProblem =
-                                        "the old source's fence was lifted, so stop that source; it"
-                                                + " cannot be raised again: "
-                                                + failure.reason().split(";", 2)[0];
-                                return failure.kind() == StandbyException.Kind.REFUSED
-                                        ? link.askControl(old -> old.liftFence(id))
-                                        : CompletableFuture.failedFuture(failure);
-                            });
-                });
-    }
-
-    /** A new log grows, and would in time pass for the old one. */
-    private CompletableFuture<Void> reportReplaced(SessionLink link, StandbyState state) {
-        fenceProblem = "";
-        return context.host().clusterVersion() >= REPLACED_CLUSTER_VERSION
-                ? report(link, state, 0, OldSource.REPLACED)
-                        .thenRun(() ->
-                                LOG.log(
-                                        Level.INFO,
-                                        "another etcd has replaced the old source, and is left"
-                                                + " alone"))
-                : Scope.done();
-    }
-
-    private CompletableFuture<Void> reportChanges(
-            SessionLink link, StandbyState state, Position position) {
-        return link.ask(old -> old.authVersion(context.machine().auth().enabled()))
-                .thenCompose(users ->
-                        report(
-                                link,
-                                state,
-                                position.revision(),
-                                users.text().equals(state.auth().version())
-                                        ? state.promotion().oldSource()
-                                        : OldSource.HAS_OTHER_USERS));
-    }
-
-    private CompletableFuture<Void> report(
-            SessionLink link, StandbyState before, long revision, OldSource news) {
-        if (revision <= before.mark().revision() && news == before.promotion().oldSource()) {
-            return Scope.done();
-        }
-        return link.propose(
-                        new StandbyCommand.ReportOldSource(
-                                before.promotion().firstRevision(), revision, news))
-                .thenRun(() -> {
-                    if (describe(before).isEmpty() && !describe(link.state()).isEmpty()) {
-                        LOG.log(
-                                Level.ERROR,
-                                describe(link.state())
-                                        + "; keep all writers off "
-                                        + before.sourceName());
-                    }
-                });
+        renewing = isFenced ? null : check.link();
+        silentAtNanos = context.clock().now() + (isFenced ? 0 : SILENCE_MAX.toNanos());
+        // A forced promotion leaves its source alone, because it may be a drill.
+        return wasFenced(state) && source.role() == Role.ETCD
+                ? check.guardEtcd()
+                : check.reportChanges();
     }
 }

@@ -6,32 +6,25 @@ import org.jspecify.annotations.Nullable;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Repeats an exchange with the source outside any session, over one connection while that lasts.
  */
-final class PeriodicCall {
-    private final FollowContext context;
-    private final TaskLoop loop;
+abstract class PeriodicCall {
+    final FollowContext context;
+    final TaskLoop loop;
     private final Duration interval;
-    private final Function<SessionLink, CompletableFuture<Void>> round;
-    private final Consumer<StandbyException> onFailure;
     private @Nullable SessionLink link;
 
-    PeriodicCall(
-            FollowContext context,
-            TaskLoop loop,
-            Duration interval,
-            Function<SessionLink, CompletableFuture<Void>> round,
-            Consumer<StandbyException> onFailure) {
+    PeriodicCall(FollowContext context, TaskLoop loop, Duration interval) {
         this.context = context;
         this.loop = loop;
         this.interval = interval;
-        this.round = round;
-        this.onFailure = onFailure;
     }
+
+    abstract CompletableFuture<Void> runRound(SessionLink link);
+
+    abstract void onFailure(StandbyException failure);
 
     /** The first round begins at once. */
     void setRunning(boolean runs) {
@@ -44,21 +37,20 @@ final class PeriodicCall {
     }
 
     private void connect(Duration pause) {
-        SessionLink own = new SessionLink(context, loop);
-        link = own;
-        CompletableFuture<?> _ =
-                own.scope
-                        .sleep(pause)
-                        .thenCompose(_ ->
-                                Scope.repeat(() ->
-                                        round.apply(own)
-                                                .thenCompose(_ -> own.scope.sleep(interval))
-                                                .thenApply(_ -> true)))
-                        .exceptionally(thrown -> {
-                            own.close();
-                            connect(interval);
-                            onFailure.accept(StandbyException.of(thrown));
-                            return null;
-                        });
+        link = new SessionLink(context, loop);
+        runAfter(pause, link);
+    }
+
+    private void runAfter(Duration pause, SessionLink own) {
+        CompletableFuture<Void> round = own.scope.sleep(pause).thenCompose(_ -> runRound(own));
+        var _ = round.whenComplete((_, thrown) -> {
+            if (thrown == null) {
+                runAfter(interval, own);
+            } else {
+                own.close();
+                connect(interval);
+                onFailure(StandbyException.of(thrown));
+            }
+        });
     }
 }

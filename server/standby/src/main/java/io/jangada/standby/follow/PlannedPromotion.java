@@ -43,15 +43,9 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
      * refusal the caller must lift the fence.
      */
     static CompletableFuture<?> fence(SessionLink link, long fenceId) {
-        return requireKeepsAuth(link)
-                .thenCompose(hadAuth ->
-                        link.askControl(source ->
-                                        source.raiseFence(
-                                                fenceId, link.context.host().clientUrls()))
-                                .thenCompose(_ ->
-                                        hadAuth
-                                                ? Scope.done()
-                                                : requireKeepsAuth(link).thenRun(() -> {})));
+        CompletableFuture<Boolean> hadAuth = requireKeepsAuth(link);
+        return hadAuth.thenCompose(_ -> link.askControl(source -> source.raiseFence(fenceId, link.context.host().clientUrls())))
+                .thenCompose(_ -> hadAuth.join() ? hadAuth : requireKeepsAuth(link));
     }
 
     /** Yields whether authentication is on, and fails if a fence would then open the source. */
@@ -74,7 +68,7 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
     }
 
     /** Leaves the source as it is. */
-    CompletableFuture<Void> prepare(boolean isSwitchover) {
+    CompletableFuture<String> prepare(boolean isSwitchover) {
         return supervised(
                 Scope.done()
                         .thenCompose(_ -> checkRoles(isSwitchover))
@@ -86,7 +80,7 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
     }
 
     /** Fences the source, drains it, verifies the result, and forks. */
-    CompletableFuture<Void> finish(long fenceId) {
+    CompletableFuture<String> finish(long fenceId) {
         return supervised(
                 fence(link, fenceId)
                         .thenCompose(_ -> link.askControl(SourceControl::fences))
@@ -99,14 +93,11 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
                                                         () -> verifyAndFork(revision, fenceId)))));
     }
 
-    /** A refusal leaves the session running. */
-    private CompletableFuture<Void> supervised(CompletableFuture<Void> half) {
-        link.supervise(
-                half.exceptionallyCompose(thrown ->
-                        StandbyException.of(thrown).kind() == StandbyException.Kind.REFUSED
-                                ? Scope.done()
-                                : CompletableFuture.failedFuture(thrown)));
-        return half;
+    /** Yields the reason of a refusal, if any. Only other failures end the session. */
+    private CompletableFuture<String> supervised(CompletableFuture<Void> half) {
+        var refusal = half.thenApply(_ -> "").exceptionally(StandbyException::reasonOfRefusal);
+        link.supervise(refusal);
+        return refusal;
     }
 
     private CompletableFuture<Void> checkRoles(boolean isSwitchover) {

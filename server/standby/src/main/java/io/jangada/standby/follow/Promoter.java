@@ -10,8 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -32,19 +30,19 @@ final class Promoter {
     private final SessionLink log;
     private final FenceLifter lifter;
     private final Supplier<StandbyException> explainNoSession;
-    private final List<CompletableFuture<Void>> promotions = new ArrayList<>();
-    private final List<CompletableFuture<Void>> cancellations = new ArrayList<>();
+
+    // The callers that wait share these, which are done while there are none.
+    private CompletableFuture<Void> promotion = Scope.done();
+    private CompletableFuture<Void> cancellation = Scope.done();
 
     /** The request that has no attempt yet; null if there is none. */
     private @Nullable PromotionMode unprepared;
 
-    private long sessionDeadlineNanos;
-
     /** The session that prepares the request, or finishes the attempt. */
     private @Nullable FollowSession workingSession;
 
+    private long deadlineNanos;
     private long fenceId;
-    private long fenceDeadlineNanos;
     private boolean isProposing;
 
     /** Whether an attempt in the log has to be given up, even one that is not applied yet. */
@@ -63,24 +61,24 @@ final class Promoter {
      * A request joins the one in progress. It fails as {@code REFUSED} only if it has no effect.
      */
     CompletableFuture<Void> promote(PromotionMode mode) {
-        if (mustGiveUp || !cancellations.isEmpty()) {
+        if (mustGiveUp || !cancellation.isDone()) {
             throw StandbyException.refused("another promotion is being undone; try again");
         }
-        if (promotions.isEmpty() && !log.state().attempt().isActive()) {
+        if (promotion.isDone() && !log.state().attempt().isActive()) {
             unprepared = mode;
             workingSession = null;
-            sessionDeadlineNanos = context.clock().now() + SESSION_WAIT.toNanos();
+            deadlineNanos = context.clock().now() + SESSION_WAIT.toNanos();
         }
-        promotions.add(new CompletableFuture<>());
-        return promotions.getLast();
+        promotion = promotion.isDone() ? new CompletableFuture<>() : promotion;
+        return promotion;
     }
 
     /** Completes when no promotion is in progress, and the source is not fenced by this standby. */
     CompletableFuture<Void> cancel() {
         unprepared = null;
         giveUp("the promotion was cancelled");
-        cancellations.add(new CompletableFuture<>());
-        return cancellations.getLast();
+        cancellation = cancellation.isDone() ? new CompletableFuture<>() : cancellation;
+        return cancellation;
     }
 
     /** Says why a fence that was given up may still stand; empty if none does. */
@@ -119,9 +117,9 @@ final class Promoter {
         } else if (!lifter.isPending()) {
             String problem = lifter.problem();
             String fence = problem.isEmpty() ? "the source is not fenced by this standby" : problem;
-            end(promotions, StandbyException.refused(giveUpReason + "; " + fence));
-            String stillFenced = "no promotion is in progress, but " + problem;
-            end(cancellations, problem.isEmpty() ? null : StandbyException.refused(stillFenced));
+            refuse(giveUpReason + "; " + fence);
+            var fenced = StandbyException.refused("no promotion is in progress, but " + problem);
+            Scope.end(cancellation, problem.isEmpty() ? null : fenced);
         }
     }
 
@@ -152,65 +150,57 @@ final class Promoter {
                             if (thrown == null) {
                                 onApplied.run();
                             } else {
-                                end(promotions, StandbyException.of(thrown));
-                                end(cancellations, StandbyException.of(thrown));
+                                Scope.end(promotion, StandbyException.of(thrown));
+                                Scope.end(cancellation, StandbyException.of(thrown));
                             }
                         });
     }
 
     private void prepare(PromotionMode mode, @Nullable FollowSession session) {
-        if (session == null) {
-            if (log.state().phase() == Phase.STOPPED
-                    || context.clock().now() - sessionDeadlineNanos >= 0) {
-                refuse(explainNoSession.get());
-            }
-        } else if (!session.equals(workingSession)) {
+        if (session == null && isOver()) {
+            refuse(explainNoSession.get().reason());
+        } else if (session != null && !session.equals(workingSession)) {
             workingSession = session;
-            CompletableFuture<Void> request = promotions.getFirst();
-            CompletableFuture<?> _ =
-                    session.promotion()
-                            .prepare(mode == PromotionMode.SWITCHOVER)
-                            .whenComplete((_, thrown) -> {
-                                if (unprepared == null || request.isDone()) {
-                                    return;
-                                }
-                                if (thrown == null) {
-                                    begin(mode);
-                                } else if (StandbyException.of(thrown).kind()
-                                        == StandbyException.Kind.REFUSED) {
-                                    refuse(StandbyException.of(thrown));
-                                }
-                            });
+            CompletableFuture<Void> request = promotion;
+            var prepared = session.promotion().prepare(mode == PromotionMode.SWITCHOVER);
+            var _ = prepared.thenAccept(refusal -> onPrepared(request, mode, refusal));
         }
     }
 
-    private void refuse(StandbyException why) {
-        unprepared = null;
-        end(promotions, why);
+    private boolean isOver() {
+        return log.state().phase() == Phase.STOPPED || context.clock().now() - deadlineNanos >= 0;
     }
 
-    private void begin(PromotionMode mode) {
+    private void refuse(String reason) {
+        unprepared = null;
+        promotion.completeExceptionally(StandbyException.refused(reason));
+    }
+
+    private void onPrepared(CompletableFuture<Void> request, PromotionMode mode, String refusal) {
+        if (unprepared == null || request.isDone()) {
+            return;
+        }
+        if (!refusal.isEmpty()) {
+            refuse(refusal);
+            return;
+        }
         Attempt previous = log.state().attempt();
+        Attempt next =
+                previous.next(context.random().getAsLong(), mode == PromotionMode.SWITCHOVER);
         unprepared = null;
         giveUpReason = "another promotion came first";
-        propose(
-                new StandbyCommand.BeginAttempt(
-                        previous.fenceId(),
-                        previous.next(
-                                context.random().getAsLong(), mode == PromotionMode.SWITCHOVER)),
-                () -> {});
+        propose(new StandbyCommand.BeginAttempt(previous.fenceId(), next), () -> {});
     }
 
     private void finish(Attempt attempt, @Nullable FollowSession session) {
-        long now = context.clock().now();
         if (attempt.fenceId() != fenceId) {
             fenceId = attempt.fenceId();
-            fenceDeadlineNanos = now + FENCE_TIMEOUT.toNanos();
+            deadlineNanos = context.clock().now() + FENCE_TIMEOUT.toNanos();
             workingSession = null;
             LOG.log(Level.INFO, "the standby fences its source for a promotion");
         }
 
-        if (now - fenceDeadlineNanos >= 0 || log.state().phase() == Phase.STOPPED) {
+        if (isOver()) {
             giveUp(
                     session == null
                             ? explainNoSession.get().reason()
@@ -219,29 +209,12 @@ final class Promoter {
                                     + " s");
         } else if (session != null && !session.equals(workingSession)) {
             workingSession = session;
-            CompletableFuture<?> _ =
-                    session.promotion()
-                            .finish(fenceId)
-                            .exceptionally(thrown -> {
-                                StandbyException failure = StandbyException.of(thrown);
-                                if (failure.kind() == StandbyException.Kind.REFUSED
-                                        && log.state().attempt().equals(attempt)) {
-                                    giveUp(failure.reason());
-                                }
-                                return null;
-                            });
-        }
-    }
-
-    private static void end(
-            List<CompletableFuture<Void>> requests, @Nullable StandbyException failure) {
-        List<CompletableFuture<Void>> ended = List.copyOf(requests);
-        requests.clear();
-        for (CompletableFuture<Void> request : ended) {
-            boolean _ =
-                    failure == null
-                            ? request.complete(null)
-                            : request.completeExceptionally(failure);
+            var finished = session.promotion().finish(fenceId);
+            var _ = finished.thenAccept(refusal -> {
+                if (!refusal.isEmpty() && log.state().attempt().equals(attempt)) {
+                    giveUp(refusal);
+                }
+            });
         }
     }
 
@@ -258,7 +231,7 @@ final class Promoter {
         boolean isPromoted = log.state().phase() == Phase.PROMOTED && !log.state().isReadOnly();
         log.close();
         lifter.update(null);
-        end(promotions, isPromoted ? null : why);
-        end(cancellations, isPromoted ? tooLateToCancel() : why);
+        Scope.end(promotion, isPromoted ? null : why);
+        Scope.end(cancellation, isPromoted ? tooLateToCancel() : why);
     }
 }

@@ -1,5 +1,9 @@
 package io.jangada.standby.follow;
 
+import io.jangada.standby.source.StandbyException;
+
+import org.jspecify.annotations.Nullable;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -65,6 +69,11 @@ final class Scope {
 
     static CompletableFuture<Void> done() {
         return CompletableFuture.completedFuture(null);
+    }
+
+    /** Has no effect on a request that has ended. */
+    static void end(CompletableFuture<Void> request, @Nullable StandbyException failure) {
+        var _ = failure == null ? request.complete(null) : request.completeExceptionally(failure);
     }
 
     private Runnable ifOpen(Runnable task) {

@@ -74,8 +74,8 @@ public final class SourceFollower implements Agent, AutoCloseable {
     /** Exists while this member leads a cluster that is read-only. */
     private @Nullable Promoter promoter;
 
-    /** The forced promotion that {@link #link} serves. */
-    private @Nullable CompletableFuture<Void> forcing;
+    /** The forced promotion that {@link #link} serves; done if there is none. */
+    private CompletableFuture<Void> forcing = Scope.done();
 
     /**
      * @param wake asks for a turn. The caller also does that after each batch of a standby
@@ -183,9 +183,7 @@ public final class SourceFollower implements Agent, AutoCloseable {
 
     /** A rejoin may undo the command before the next turn, which then sees no change. */
     private void onAloneApplied() {
-        if (forcing != null) {
-            forcing.complete(null);
-        }
+        forcing.complete(null);
         divergence = null;
         endSession(StandbyException.failed("the command is applied"));
     }
@@ -244,13 +242,7 @@ public final class SourceFollower implements Agent, AutoCloseable {
         }
         link = null;
         session = null;
-        if (forcing != null) {
-            boolean _ =
-                    machine.isStandby()
-                            ? forcing.completeExceptionally(why)
-                            : forcing.complete(null);
-            forcing = null;
-        }
+        Scope.end(forcing, machine.isStandby() ? why : null);
     }
 
     /**
@@ -314,20 +306,16 @@ public final class SourceFollower implements Agent, AutoCloseable {
     }
 
     private CompletableFuture<Void> force() {
-        if (forcing == null) {
+        if (forcing.isDone()) {
             endSession(cannotPromote());
             forcing = new CompletableFuture<>();
             runAlone(own -> {
                 long revision = machine.store().revision();
                 // What a fenced cluster knew of a source says nothing of what it lacks now.
                 SourceMark mark = machine.state().isStandby() ? mark() : SourceMark.NONE;
-                return own.propose(
-                        new StandbyCommand.TakeOver(
-                                revision,
-                                true,
-                                PlannedPromotion.newFork(
-                                        context, context.random().getAsLong(), Fork.Jump.SHORT),
-                                mark));
+                long token = context.random().getAsLong();
+                Fork fork = PlannedPromotion.newFork(context, token, Fork.Jump.SHORT);
+                return own.propose(new StandbyCommand.TakeOver(revision, true, fork, mark));
             });
         }
         return forcing;
