@@ -79,8 +79,7 @@ final class Housekeeping implements AutoCloseable {
                             onTrustChanged.run();
                             readinessSlot.wake();
                         });
-        StandbyParts standby =
-                new StandbyParts(config, state, standbyPeers, background, stop);
+        StandbyParts standby = new StandbyParts(config, state, standbyPeers, background, stop);
         BackgroundJobs.Slot historySlot = background.newSlot("beginning a history");
         HistoryStarter history =
                 new HistoryStarter(

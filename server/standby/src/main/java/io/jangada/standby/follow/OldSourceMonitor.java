@@ -118,7 +118,9 @@ final class OldSourceMonitor extends PeriodicCall {
         StandbyState state = context.machine().state();
         OldSource old = state.promotion().oldSource();
         if (old != OldSource.FOLLOWS
-                && (!wasFenced(state) || old == OldSource.REPLACED || context.endpoints().isEmpty())) {
+                && (!wasFenced(state)
+                        || old == OldSource.REPLACED
+                        || context.endpoints().isEmpty())) {
             throw cannotHandOver("it was not fenced, or the leader " + FollowContext.NO_SOURCE);
         }
         if (handOver.isDone()) {
@@ -181,7 +183,8 @@ final class OldSourceMonitor extends PeriodicCall {
             return check.report(0, OldSource.FOLLOWS);
         }
         boolean isFenced = source.role() == Role.FENCED;
-        if (!handOver.isDone() || (isFenced && wasFenced(state) && state.attempt().isSwitchover())) {
+        if (!handOver.isDone()
+                || (isFenced && wasFenced(state) && state.attempt().isSwitchover())) {
             return check.makeFollow();
         }
         // A fenced Jangada renews no lease.

@@ -43,14 +43,15 @@ abstract class PeriodicCall {
 
     private void runAfter(Duration pause, SessionLink own) {
         CompletableFuture<Void> round = own.scope.sleep(pause).thenCompose(_ -> runRound(own));
-        var _ = round.whenComplete((_, thrown) -> {
-            if (thrown == null) {
-                runAfter(interval, own);
-            } else {
-                own.close();
-                connect(interval);
-                onFailure(StandbyException.of(thrown));
-            }
-        });
+        var _ =
+                round.whenComplete((_, thrown) -> {
+                    if (thrown == null) {
+                        runAfter(interval, own);
+                    } else {
+                        own.close();
+                        connect(interval);
+                        onFailure(StandbyException.of(thrown));
+                    }
+                });
     }
 }

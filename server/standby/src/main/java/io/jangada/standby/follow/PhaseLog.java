@@ -1,8 +1,6 @@
 package io.jangada.standby.follow;
 
-import io.jangada.standby.state.Fence;
 import io.jangada.standby.state.StandbyState;
-import io.jangada.standby.state.StandbyState.Phase;
 
 import java.lang.System.Logger.Level;
 
@@ -10,38 +8,23 @@ import java.lang.System.Logger.Level;
 final class PhaseLog {
     private static final System.Logger LOG = System.getLogger(SourceFollower.class.getName());
 
-    private final boolean hasFollowFlag;
-    private Phase phase = Phase.NONE;
-    private Fence fence = Fence.NONE;
-    private boolean wasSourceLost;
+    private PhaseLog() {}
 
-    PhaseLog(boolean hasFollowFlag) {
-        this.hasFollowFlag = hasFollowFlag;
-    }
-
-    void log(StandbyState state, boolean isSourceLost) {
-        if (state.phase() != phase) {
-            logPhase(state);
-        } else if (fence.isRaised() && !state.fence().isRaised()) {
+    static void log(StandbyState before, StandbyState state, boolean hasFollowFlag) {
+        if (state.phase() != before.phase()) {
+            logPhase(state, hasFollowFlag);
+        } else if (before.fence().isRaised() && !state.fence().isRaised()) {
             LOG.log(Level.INFO, "this cluster is no longer fenced, and takes writes again");
         }
-        if (state.fence().isRaised() && !state.fence().equals(fence)) {
+        if (state.fence().isRaised() && !state.fence().equals(before.fence())) {
             LOG.log(
                     Level.WARNING,
                     "this cluster is fenced, and refuses its clients, because %s takes over"
                             .formatted(state.fence().successor()));
         }
-        if (isSourceLost != wasSourceLost && state.phase() == Phase.FOLLOWING) {
-            LOG.log(
-                    isSourceLost ? Level.WARNING : Level.INFO,
-                    isSourceLost ? SourceFollower.SOURCE_LOST : "this standby is current again");
-        }
-        wasSourceLost = isSourceLost;
-        phase = state.phase();
-        fence = state.fence();
     }
 
-    private void logPhase(StandbyState state) {
+    private static void logPhase(StandbyState state, boolean hasFollowFlag) {
         switch (state.phase()) {
             case NONE -> {}
             case FOLLOWING ->

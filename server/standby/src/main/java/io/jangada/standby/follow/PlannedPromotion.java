@@ -44,7 +44,9 @@ record PlannedPromotion(SessionLink link, SourceMonitor monitor, MetadataSync me
      */
     static CompletableFuture<?> fence(SessionLink link, long fenceId) {
         CompletableFuture<Boolean> hadAuth = requireKeepsAuth(link);
-        return hadAuth.thenCompose(_ -> link.askControl(source -> source.raiseFence(fenceId, link.context.host().clientUrls())))
+        return hadAuth.thenCompose(_ ->
+                        link.askControl(source ->
+                                source.raiseFence(fenceId, link.context.host().clientUrls())))
                 .thenCompose(_ -> hadAuth.join() ? hadAuth : requireKeepsAuth(link));
     }
 

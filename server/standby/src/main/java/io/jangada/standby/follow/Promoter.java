@@ -210,11 +210,12 @@ final class Promoter {
         } else if (session != null && !session.equals(workingSession)) {
             workingSession = session;
             var finished = session.promotion().finish(fenceId);
-            var _ = finished.thenAccept(refusal -> {
-                if (!refusal.isEmpty() && log.state().attempt().equals(attempt)) {
-                    giveUp(refusal);
-                }
-            });
+            var _ =
+                    finished.thenAccept(refusal -> {
+                        if (!refusal.isEmpty() && log.state().attempt().equals(attempt)) {
+                            giveUp(refusal);
+                        }
+                    });
         }
     }
 

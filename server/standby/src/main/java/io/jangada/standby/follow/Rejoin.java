@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
  * Makes a cluster a standby of one with which it has a past. Whatever only this cluster may have is
  * given up only once it is read-only, and the operator has a backup of exactly that state.
  */
-final class Rejoin {
+record Rejoin(SessionLink link, RejoinRequest request, String endpoints) {
     static final String BACK_TO_ETCD =
             "to go back to etcd, restore a snapshot of this cluster there; see"
                     + " docs/start/snapshot-migration.md#back-to-etcd";
@@ -34,27 +34,20 @@ final class Rejoin {
         }
     }
 
-    private final SessionLink link;
-    private final RejoinRequest request;
-    private final String endpoints;
-
     Rejoin(SessionLink link, RejoinRequest request) {
-        this.link = link;
-        this.request = request;
-        this.endpoints = link.context.source().normalize(request.endpoints());
+        this(link, request, link.context.source().normalize(request.endpoints()));
     }
 
     CompletableFuture<RejoinResult> run() {
         link.connectTo(endpoints);
-        return link.askControl(SourceControl::describe)
-                .thenAccept(this::requireNoStandby)
-                .thenCompose(_ -> link.ask(SourceConnection::position))
-                .thenCompose(position ->
-                        link.askControl(SourceControl::describe)
-                                .thenCompose(description ->
-                                        link.askControl(SourceControl::fences)
-                                                .thenApply(fences ->
-                                                        new Target(position, description, fences))))
+        CompletableFuture<Position> position =
+                link.askControl(SourceControl::describe)
+                        .thenAccept(this::requireNoStandby)
+                        .thenCompose(_ -> link.ask(SourceConnection::position));
+        var described = position.thenCompose(_ -> link.askControl(SourceControl::describe));
+        return described
+                .thenCompose(_ -> link.askControl(SourceControl::fences))
+                .thenApply(fences -> new Target(position.join(), described.join(), fences))
                 .thenCompose(target -> {
                     check(target);
                     // A backup from before the fence may lack changes of users or leases.
@@ -64,39 +57,32 @@ final class Rejoin {
     }
 
     private void requireNoStandby(Description source) {
-        if (source.role() == Role.STANDBY) {
-            throw StandbyException.refused(
-                    endpoints + " is a standby; name the cluster that takes writes");
+        refuseIf(source.role() == Role.STANDBY, "is a standby; name the cluster that takes writes");
+    }
+
+    private void refuseIf(boolean holds, String whatTargetIs) {
+        if (holds) {
+            throw StandbyException.refused(endpoints + " " + whatTargetIs);
         }
     }
 
     private void check(Target target) {
         StandbyState state = link.state();
         Histories own = link.store().histories();
+        long ownFence = state.attempt().fenceId();
         requireNoStandby(target.description);
-        if (target.description.role() == Role.ETCD && !state.isStandby()) {
-            throw StandbyException.refused(
-                    endpoints
-                            + " is etcd, which would lack this cluster's writes; "
-                            + BACK_TO_ETCD);
-        }
-        if (target.fences.stream()
-                .anyMatch(id -> !Attempt.isAtMost(id, state.attempt().fenceId()))) {
-            throw StandbyException.refused(
-                    endpoints + " is fenced; name the cluster that takes writes");
-        }
-        if (!isRelated(target)) {
-            throw StandbyException.refused(
-                    endpoints
-                            + " has no history in common with this cluster, which is left as it"
-                            + " is");
-        }
-        if (!state.isStandby() && own.relationTo(target.histories()) == Histories.Relation.SAME) {
-            throw StandbyException.refused(
-                    endpoints
-                            + " has the same history as this cluster: it is this cluster, or a copy"
-                            + " of its disks");
-        }
+        refuseIf(
+                target.description.role() == Role.ETCD && !state.isStandby(),
+                "is etcd, which would lack this cluster's writes; " + BACK_TO_ETCD);
+        refuseIf(
+                target.fences.stream().anyMatch(id -> !Attempt.isAtMost(id, ownFence)),
+                "is fenced; name the cluster that takes writes");
+        refuseIf(
+                !isRelated(target),
+                "has no history in common with this cluster, which is left as it is");
+        refuseIf(
+                !state.isStandby() && own.relationTo(target.histories()) == Histories.Relation.SAME,
+                "has the same history as this cluster: it is this cluster, or a copy of its disks");
         if (request.fenceId() != 0 && !state.isStandby() && !isHandedOver(target)) {
             throw StandbyException.refused("it is no longer fenced by that promotion");
         }
@@ -136,13 +122,11 @@ final class Rejoin {
     }
 
     private CompletableFuture<?> stopWrites() {
-        return link.state().isReadOnly()
-                ? Scope.done()
-                : link.tryPropose(
-                        new StandbyCommand.RaiseFence(
-                                new Fence(
-                                        Attempt.firstFenceId(link.context.random().getAsLong()),
-                                        endpoints)));
+        if (link.state().isReadOnly()) {
+            return Scope.done();
+        }
+        long id = Attempt.firstFenceId(link.context.random().getAsLong());
+        return link.tryPropose(new StandbyCommand.RaiseFence(new Fence(id, endpoints)));
     }
 
     private CompletableFuture<RejoinResult> follow(Target target, long savedRevision) {

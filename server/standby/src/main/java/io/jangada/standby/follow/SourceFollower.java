@@ -44,7 +44,6 @@ public final class SourceFollower implements Agent, AutoCloseable {
     private final StandbyVerifier verifier;
     private final Demotion demotion;
     private final OldSourceMonitor oldSource;
-    private final PhaseLog phases;
     private final SourceLossDetector loss = new SourceLossDetector();
     private final long startMillis;
     private volatile Progress progress = Progress.NONE;
@@ -54,11 +53,7 @@ public final class SourceFollower implements Agent, AutoCloseable {
     private RetryPlan retries = new RetryPlan();
     private long term;
     private String endpoints = "";
-    private boolean isStopped;
-
-    /** Shows a promotion that a fence has followed before this agent's next turn. */
-    private long promotedAtRevision;
-
+    private StandbyState previous = StandbyState.NONE;
     private long notBeforeNanos;
     private @Nullable SessionLink link;
 
@@ -89,32 +84,37 @@ public final class SourceFollower implements Agent, AutoCloseable {
         this.notBeforeNanos = context.clock().now();
         this.demotion = new Demotion(context, loop);
         this.oldSource = new OldSourceMonitor(context, loop);
-        this.phases = new PhaseLog(!context.source().configured().isEmpty());
     }
 
     @Override
     public boolean doWork() {
         boolean more = loop.runSome();
         StandbyState state = machine.state();
+        boolean wasLost = loss.isLost();
         loss.update(
                 state.fence().isRaised() || (state.isStandby() && state.hasCopy()),
                 state.mark(),
                 machine.store().revision(),
                 context.clock().now());
-        phases.log(state, loss.isLost());
+        PhaseLog.log(previous, state, !context.source().configured().isEmpty());
+        if (loss.isLost() != wasLost && state.phase() == Phase.FOLLOWING) {
+            LOG.log(
+                    wasLost ? Level.INFO : Level.WARNING,
+                    wasLost ? "this standby is current again" : SOURCE_LOST);
+        }
 
         long leaderTerm = isWanted() ? context.host().leaderTerm() : 0;
+        // The first revision shows a promotion that a fence has followed since the previous turn.
         if (leaderTerm != term
                 || !context.endpoints().equals(endpoints)
-                || state.promotion().firstRevision() != promotedAtRevision
-                || (isStopped && state.phase() != Phase.STOPPED)) {
+                || state.promotion().firstRevision() != previous.promotion().firstRevision()
+                || (previous.phase() == Phase.STOPPED && state.phase() != Phase.STOPPED)) {
             endLeadership(StandbyException.failed("the standby's leader has changed"));
             term = leaderTerm;
             endpoints = context.endpoints();
             promoter = term == 0 ? null : new Promoter(context, loop, this::cannotPromote);
         }
-        isStopped = state.phase() == Phase.STOPPED;
-        promotedAtRevision = state.promotion().firstRevision();
+        previous = state;
         if (promoter != null) {
             lead(state);
             promoter.doWork(session != null && session.isStreaming() ? session : null);
