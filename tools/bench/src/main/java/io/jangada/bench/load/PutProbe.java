@@ -4,48 +4,48 @@ import io.grpc.ManagedChannel;
 import io.jangada.api.etcdserverpb.PutRequest;
 import io.jangada.bench.cluster.BenchCluster;
 
+import java.time.Duration;
+import java.util.DoubleSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * Times one small put after another. They go to the members in turn, as any may be the slow one.
  */
 public final class PutProbe implements AutoCloseable {
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final PutRequest PUT =
+            PutRequest.newBuilder().setKey(BenchCluster.READY).build();
 
     private final ManagedChannel channel;
-    private final CompletableFuture<Double> meanMillis;
+    private final CompletableFuture<DoubleSummaryStatistics> millis;
     private volatile boolean stopped;
 
-    /** Starts to send. */
-    public PutProbe(BenchCluster cluster) {
+    /** Starts to measure after {@code warmUpPuts}, which wait for connections and load classes. */
+    public PutProbe(BenchCluster cluster, int warmUpPuts, Duration pause) {
         channel = cluster.channels.connectToAll();
-        meanMillis =
+        for (int left = warmUpPuts; left > 0; left--) {
+            KvRequests.stub(channel).put(PUT);
+        }
+        millis =
                 CompletableFuture.supplyAsync(
-                        this::measure, Thread.ofPlatform().name("probe").daemon()::start);
+                        () -> measure(pause), Thread.ofPlatform().name("probe").daemon()::start);
     }
 
-    private double measure() {
-        PutRequest put = PutRequest.newBuilder().setKey(BenchCluster.READY).build();
-        // The first put waits for a connection.
-        KvRequests.stub(channel).put(put);
-        long puts = 0;
-        long totalNanos = 0;
+    private DoubleSummaryStatistics measure(Duration pause) {
+        DoubleSummaryStatistics measured = new DoubleSummaryStatistics();
         do {
-            LockSupport.parkNanos(PAUSE_NANOS);
+            LockSupport.parkNanos(pause.toNanos());
             long startNanos = System.nanoTime();
-            KvRequests.stub(channel).put(put);
-            totalNanos += System.nanoTime() - startNanos;
-            puts++;
+            KvRequests.stub(channel).put(PUT);
+            measured.accept((System.nanoTime() - startNanos) / 1e6);
         } while (!stopped);
-        return totalNanos / 1e6 / puts;
+        return measured;
     }
 
-    /** Stops sending, and returns the mean latency in milliseconds; throws if a put has failed. */
-    public double finish() {
+    /** Stops sending, and returns the latencies in milliseconds; throws if a put has failed. */
+    public DoubleSummaryStatistics finish() {
         stopped = true;
-        return meanMillis.join();
+        return millis.join();
     }
 
     @Override

@@ -31,7 +31,6 @@ import io.jangada.bench.report.Figure;
 import io.jangada.bench.report.LoadMeasurement;
 import io.jangada.bench.report.Paired;
 import io.jangada.bench.scenario.CapacityBench;
-import io.jangada.bench.scenario.CatchUpBench;
 import io.jangada.bench.scenario.ClusterBench;
 import io.jangada.bench.scenario.FirstCallsBench;
 import io.jangada.bench.scenario.FirstCallsBench.FirstCalls;
@@ -292,7 +291,7 @@ final class Scenarios {
     static List<Figure> catchUp(BenchRun run) throws IOException, InterruptedException {
         int keys = run.settings.count(KEYS);
         double seconds = run.settings.seconds(SECONDS);
-        return run.folder.use(data -> CatchUpBench.run(data, keys, seconds));
+        return run.folder.use(data -> StandbyBench.catchUp(data, keys, seconds));
     }
 
     static List<Figure> groupRate(BenchRun run) throws IOException, InterruptedException {

@@ -11,7 +11,7 @@ import io.jangada.bench.cluster.ExternalCommands;
 import io.jangada.bench.cluster.Polling;
 import io.jangada.bench.cluster.ServerProduct;
 import io.jangada.bench.load.ClosedLoopLoad;
-import io.jangada.bench.load.PauseProbe;
+import io.jangada.bench.load.PutProbe;
 import io.jangada.bench.load.SteadyWriter;
 import io.jangada.bench.load.StoreFiller;
 import io.jangada.bench.report.BenchOutput;
@@ -22,14 +22,19 @@ import io.jangada.bench.report.Paired;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
-/** Measures three members that follow three members of etcd: under load, and in a promotion. */
+/** Measures three members that follow three others: under load, in a catch-up and a promotion. */
 public final class StandbyBench {
     private static final int PEAK_CLIENTS = 1000;
     private static final double ETCD_WARM_UP_MAX_SECONDS = 5;
     private static final int VALUE_BYTES = 256;
+    private static final int BACKLOG_VALUE_BYTES = 100;
+    private static final int BACKLOG_PUTS_PER_REVISION = 10;
     private static final int KEYS_PER_LEASE = 250;
     private static final int LEASE_SECONDS = 3600;
     private static final long CATCH_UP_TIMEOUT_SECONDS = 600;
@@ -94,17 +99,56 @@ public final class StandbyBench {
         return measured;
     }
 
+    /**
+     * Measures what the catch-up on {@code keys} costs the clients of the source; throws if the
+     * standby lacks them afterwards.
+     */
+    public static List<Figure> catchUp(Path directory, long keys, double baselineSeconds)
+            throws IOException, InterruptedException {
+        try (var etcd = BenchCluster.start(ServerProduct.ETCD, directory, List.of());
+                var standby = ClusterCopies.startStandby(etcd, directory)) {
+            standby.kill(IntStream.range(0, standby.size()).toArray());
+            BenchOutput.progress(BenchOutput.format("writing %,d keys to etcd", keys));
+            new StoreFiller(etcd, BACKLOG_VALUE_BYTES, BACKLOG_PUTS_PER_REVISION).fillKeys(keys);
+            double beforeMillis;
+            try (var probe = new PutProbe(etcd, 1, Duration.ofMillis(10))) {
+                TimeUnit.NANOSECONDS.sleep((long) (baselineSeconds * 1e9));
+                beforeMillis = probe.finish().getAverage();
+            }
+            String workload = BenchOutput.format("A standby catches up on %,d puts", keys);
+            Figures figures = new Figures().of(workload, "the time before");
+            try (var probe = new PutProbe(etcd, 1, Duration.ofMillis(10))) {
+                long startNanos = System.nanoTime();
+                restartUntilKey(standby, keys - 1);
+                var millis = Paired.of(probe.finish().getAverage(), beforeMillis);
+                figures.cost("mean put to etcd", "ms", millis, AT_MOST.ratio(1.5))
+                        .alone("start and catch-up", "s", secondsSince(startNanos), null);
+            }
+            new StoreFiller(standby, BACKLOG_VALUE_BYTES).verifySample(0, keys);
+            return figures.list();
+        }
+    }
+
+    private static void restartUntilKey(BenchCluster standby, long key) {
+        for (int i = 0; i < standby.size(); i++) {
+            // A standby has machines of its own, so it must not take the cores from etcd.
+            List<String> command = new ArrayList<>(List.of("nice", "-n", "10"));
+            command.addAll(standby.command(i, standby.data(i)));
+            standby.start(i, command);
+        }
+        IntStream.range(0, standby.size()).forEach(i -> standby.awaitKey(i, StoreFiller.key(key)));
+    }
+
     /** Moves {@code keys} both ways; throws if a sample of them has a wrong value afterwards. */
     public static List<Figure> migrate(Path directory, long keys)
             throws IOException, InterruptedException {
         try (var etcd = BenchCluster.start(ServerProduct.ETCD, directory, List.of())) {
             BenchOutput.progress(BenchOutput.format("writing %,d keys to etcd", keys));
             new StoreFiller(etcd, VALUE_BYTES).fillKeys(keys);
-            Path standbyData = Files.createDirectory(directory.resolve("standby"));
             double copySeconds;
             double promotionSeconds;
             long copyStartNanos = System.nanoTime();
-            try (var standby = ClusterCopies.startStandby(etcd, standbyData)) {
+            try (var standby = ClusterCopies.startStandby(etcd, directory)) {
                 copySeconds = secondsSince(copyStartNanos);
                 long startNanos = System.nanoTime();
                 BenchOutput.progress(runStandbyCommand(standby, "promote"));
@@ -134,9 +178,9 @@ public final class StandbyBench {
             }
             Path standbyData = Files.createDirectory(directory.resolve("standby"));
             try (var standby = ClusterCopies.startStandby(source, standbyData, "--follow-forward");
-                    var probe = new PauseProbe(standby)) {
+                    var probe = new PutProbe(standby, 100, Duration.ofMillis(5))) {
                 BenchOutput.progress(runStandbyCommand(standby, "promote"));
-                double millis = probe.finish();
+                double millis = probe.finish().getMax();
                 new StoreFiller(standby, VALUE_BYTES).verifySample(0, keys);
                 return millis;
             }
