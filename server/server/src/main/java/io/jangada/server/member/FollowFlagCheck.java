@@ -4,9 +4,9 @@ import io.jangada.standby.state.StandbyState;
 
 import org.jspecify.annotations.Nullable;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Finds a {@code --follow} that the cluster would ignore. The flag may outlast a promotion or a
@@ -21,12 +21,9 @@ final class FollowFlagCheck {
         if (flag.isEmpty() || (!isPromoted && state.route().assigned().isEmpty())) {
             return null;
         }
-        List<String> known =
-                Stream.concat(
-                                Stream.of(state.source(), state.route().assigned())
-                                        .flatMap(list -> split(list).stream()),
-                                state.route().members().stream())
-                        .toList();
+        List<String> known = new ArrayList<>(state.route().members());
+        known.addAll(split(state.source()));
+        known.addAll(split(state.route().assigned()));
         return Collections.disjoint(split(flag), known)
                 ? "--follow names %s, but this cluster %s; start it without --follow; if that is a new source to follow, then run \"jangada standby rejoin %s\""
                         .formatted(
