@@ -47,6 +47,9 @@ abstract class SimCluster extends ClientLoad implements Source {
     /** Whether the members have {@code --follow-forward}. */
     boolean forwards;
 
+    /** When a process last ended, as it does when its store is lost. */
+    long crashedNanos = Long.MIN_VALUE;
+
     /** The running processes. */
     final List<StandbyMember> members = new ArrayList<>();
 

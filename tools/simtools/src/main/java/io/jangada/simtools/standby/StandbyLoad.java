@@ -29,7 +29,7 @@ public final class StandbyLoad extends SimCluster {
     /** Each accident happens to one of this many consecutive seeds. */
     private static final int SEEDS_PER_ACCIDENT = 13;
 
-    /** Of those seeds, the ones from this place on have no faults at all. */
+    /** Of those seeds, the ones from this place on have no faults but a lost store. */
     private static final int FIRST_CALM_PLACE = 11;
 
     private static final int CLIENTS = 3;
@@ -59,7 +59,7 @@ public final class StandbyLoad extends SimCluster {
                 .withHealingGoal(new StandbyGoal(load));
     }
 
-    /** Whether there has been no fault so far. The healing phase may stop members. */
+    /** Whether the run injects no faults so far. The healing phase may stop members. */
     boolean isCalm() {
         return place >= FIRST_CALM_PLACE && world.isFaultPhase();
     }

@@ -50,6 +50,7 @@ final class StandbyMember implements EngineDatabase.Checker, StandbyHost {
     @Override
     public void onCrashed() {
         cluster.members.remove(this);
+        cluster.crashedNanos = cluster.world.now();
     }
 
     HostProcess<Result> process() {
