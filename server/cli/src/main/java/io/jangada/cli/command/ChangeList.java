@@ -11,15 +11,18 @@ import io.jangada.client.Client;
 import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
-import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.internal.disk.FilePermissions;
 
 import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Set;
 
 /**
  * Writes the changes of a read-only cluster after some revision to a new file, one JSON object a
@@ -53,11 +56,18 @@ final class ChangeList {
             return new Saved(backup, at.getRevision(), 0, null, 0, 0);
         }
         ChangeList list = new ChangeList(at);
-        Files.createFile(file, FilePermissions.ownerOnly(file, "rw-------"));
-        try (Writer out = Files.newBufferedWriter(file, StandardCharsets.ISO_8859_1)) {
+        try (FileChannel channel =
+                        FileChannel.open(
+                                file,
+                                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                                FilePermissions.ownerOnly(file, "rw-------"));
+                Writer out =
+                        new OutputStreamWriter(
+                                Channels.newOutputStream(channel), StandardCharsets.ISO_8859_1)) {
             list.writeAll(client, out);
+            out.flush();
+            channel.force(true);
         }
-        DurableText.force(file);
         return new Saved(backup, at.getRevision(), shared, file, list.count, list.compactRevision);
     }
 

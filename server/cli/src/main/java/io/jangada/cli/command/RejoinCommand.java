@@ -13,7 +13,6 @@ import io.jangada.cli.text.CommandException;
 import io.jangada.client.Client;
 import io.jangada.client.UnaryCaller;
 import io.jangada.embedded.internal.LibraryDirectory;
-import io.jangada.node.internal.disk.DurableText;
 import io.jangada.node.internal.disk.FilePermissions;
 
 import java.io.IOException;
@@ -126,8 +125,8 @@ final class RejoinCommand {
                 new SnapshotCommands(client, settings, console)
                         .write(backup, member, null, isStandby);
                 var saved = ChangeList.save(client, at, backup, directory.resolve(CHANGES));
-                DurableText.force(directory);
-                DurableText.force(parent);
+                SnapshotCommands.fsyncDirectory(directory);
+                SnapshotCommands.fsyncDirectory(parent);
                 isComplete = true;
                 return saved;
             } finally {

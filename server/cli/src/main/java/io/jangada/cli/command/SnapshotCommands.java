@@ -16,8 +16,6 @@ import io.jangada.client.BackupFormat;
 import io.jangada.client.CallException;
 import io.jangada.client.Client;
 import io.jangada.client.UnaryCaller;
-import io.jangada.node.internal.disk.DurableText;
-import io.jangada.node.internal.disk.FilePermissions;
 
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +29,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Arrays;
 
@@ -109,7 +108,7 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
                     file,
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
-            DurableText.force(file.toAbsolutePath().resolveSibling(""));
+            fsyncDirectory(file.toAbsolutePath().getParent());
         } catch (IOException failed) {
             remove(part);
             throw new CommandException(
@@ -132,10 +131,17 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
             boolean local,
             ProgressLine progress)
             throws IOException {
-        Files.createFile(part, FilePermissions.ownerOnly(part, "rw-------"));
+        boolean posix = part.getFileSystem().supportedFileAttributeViews().contains("posix");
+        if (posix) {
+            Files.createFile(
+                    part,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rw-------")));
+        }
         Duration limit = settings.commandTimeoutSet() ? settings.commandTimeout() : null;
         progress.show("waiting for " + endpoint);
-        try (FileChannel channel = FileChannel.open(part, StandardOpenOption.WRITE)) {
+        try (FileChannel channel =
+                FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             Client.Backup sink =
                     (blob, remaining) -> {
                         blob.writeTo(Channels.newOutputStream(channel));
@@ -178,6 +184,14 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
             if (!Arrays.equals(sum, digest.hash().asBytes())) {
                 throw new CommandException(
                         "the downloaded snapshot does not match its sha256 checksum; try again");
+            }
+        }
+    }
+
+    static void fsyncDirectory(@Nullable Path directory) throws IOException {
+        if (directory != null) {
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                channel.force(true);
             }
         }
     }

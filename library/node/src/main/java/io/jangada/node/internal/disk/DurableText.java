@@ -41,10 +41,10 @@ public final class DurableText {
         force(directory);
     }
 
-    /** Fsyncs a file, or a directory, which makes its entries durable. */
-    public static void force(Path path) throws IOException {
-        try (UninterruptibleFile opened = UninterruptibleFile.openToRead(path)) {
-            opened.force(true);
+    /** Fsyncs {@code directory}, which makes its entries durable. */
+    public static void force(Path directory) throws IOException {
+        try (UninterruptibleFile names = UninterruptibleFile.openToRead(directory)) {
+            names.force(true);
         } catch (IOException failure) {
             throw DiskErrors.classify(failure);
         }
