@@ -11,7 +11,6 @@ import io.jangada.client.Client;
 import io.jangada.client.Range;
 import io.jangada.client.Watch;
 import io.jangada.client.Watcher;
-import io.jangada.node.internal.disk.FilePermissions;
 
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -60,7 +59,7 @@ final class ChangeList {
                         FileChannel.open(
                                 file,
                                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
-                                FilePermissions.ownerOnly(file, "rw-------"));
+                                RejoinCommand.permissions(file, "rw-------"));
                 Writer out =
                         new OutputStreamWriter(
                                 Channels.newOutputStream(channel), StandardCharsets.ISO_8859_1)) {

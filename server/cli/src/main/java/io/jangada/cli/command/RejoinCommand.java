@@ -12,13 +12,14 @@ import io.jangada.cli.text.CommandConsole;
 import io.jangada.cli.text.CommandException;
 import io.jangada.client.Client;
 import io.jangada.client.UnaryCaller;
-import io.jangada.embedded.internal.LibraryDirectory;
-import io.jangada.node.internal.disk.FilePermissions;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 
 /**
  * Runs {@code standby rejoin}. The cluster gives up its own changes only in a second call, which
@@ -146,16 +147,27 @@ final class RejoinCommand {
             try {
                 return Files.createDirectory(
                         parent.resolve(number == 1 ? name : name + "-" + number),
-                        FilePermissions.ownerOnly(parent, "rwx------"));
+                        permissions(parent, "rwx------"));
             } catch (FileAlreadyExistsException taken) {
                 // It may hold the only copy of an earlier state.
             }
         }
     }
 
+    static FileAttribute<?>[] permissions(Path path, String mode) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))
+                }
+                : new FileAttribute<?>[0];
+    }
+
     private void remove(Path directory) {
         try {
-            LibraryDirectory.deleteTree(directory);
+            for (Path path :
+                    List.of(directory.resolve(BACKUP), directory.resolve(CHANGES), directory)) {
+                Files.deleteIfExists(path);
+            }
         } catch (IOException failed) {
             console.err("warning: " + ByteText.of(directory + " cannot be removed") + "\n");
         }
