@@ -88,7 +88,7 @@ final class ConnectionMeter extends ChannelDuplexHandler {
     private long tableBytes;
     private long bufferBytes;
     private long undecodedBytes;
-    long receivedBytes;
+    private long receivedBytes;
     private long unsentBytes;
     private boolean decoding;
     private boolean awaitsSocket;

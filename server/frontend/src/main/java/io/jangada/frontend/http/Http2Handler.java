@@ -69,6 +69,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     private @Nullable ChannelHandlerContext ownContext;
     private long settingsAckNanos = System.nanoTime() - JUST_READY_NANOS;
     private boolean dismissalScheduled;
+    private long receivedBytes;
 
     private Http2Handler(Http2Codec codec, ClientConnection client, Http2Settings first) {
         super(codec.decoder, codec.encoder, first);
@@ -147,6 +148,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
         ByteBuf data = (ByteBuf) message;
+        receivedBytes += data.readableBytes();
         frames.scan(data);
         if (data.isReadable() && !floodGuard.admit(context.executor().ticker().nanoTime())) {
             data.release();
@@ -164,7 +166,7 @@ final class Http2Handler extends Http2ConnectionHandler implements ConnectionMet
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) throws Exception {
-        readGate.afterRead(context.channel());
+        readGate.afterRead(context.channel(), receivedBytes);
         super.channelReadComplete(context);
     }
 

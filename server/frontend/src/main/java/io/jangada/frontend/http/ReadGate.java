@@ -40,14 +40,17 @@ final class ReadGate {
         return followsPause;
     }
 
-    void afterRead(Channel channel) {
-        followsPause = shed && meter.receivedBytes - receivedBytesAtShedding < PAUSE_BYTES_MAX;
+    /**
+     * @param receivedBytes all that the client has sent so far
+     */
+    void afterRead(Channel channel, long receivedBytes) {
+        followsPause = shed && receivedBytes - receivedBytesAtShedding < PAUSE_BYTES_MAX;
         if (followsPause) {
             pause(channel);
         }
         if (shed) {
             shed = false;
-            receivedBytesAtShedding = meter.receivedBytes;
+            receivedBytesAtShedding = receivedBytes;
         }
     }
 
