@@ -77,10 +77,12 @@ record OldSourceCheck(
     /** A new log grows, and would in time pass for the old one. */
     private CompletableFuture<Void> reportReplaced() {
         fenceProblem.accept("");
-        String news = "another etcd has replaced the old source, and is left alone";
-        return link.context.host().clusterVersion() >= REPLACED_CLUSTER_VERSION
-                ? report(0, OldSource.REPLACED).thenRun(() -> LOG.log(Level.INFO, news))
-                : Scope.done();
+        if (link.context.host().clusterVersion() < REPLACED_CLUSTER_VERSION) {
+            return Scope.done();
+        }
+        // First, because the applied report closes the link, perhaps before its own outcome.
+        LOG.log(Level.INFO, "another etcd has replaced the old source, and is left alone");
+        return report(0, OldSource.REPLACED);
     }
 
     CompletableFuture<Void> reportChanges() {
