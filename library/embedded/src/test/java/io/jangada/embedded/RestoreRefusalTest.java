@@ -14,6 +14,7 @@ import io.jangada.node.storage.Finding;
 import io.jangada.raft.Bytes;
 
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,11 @@ final class RestoreRefusalTest {
         directory = cluster.directory(1);
         file = folder.resolve("backup");
         writeBackup(file, "test", sum(5));
+    }
+
+    @AfterEach
+    void stopMembers() {
+        cluster.close();
     }
 
     static Bytes sum(long sum) {
