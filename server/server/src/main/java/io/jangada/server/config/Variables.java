@@ -66,8 +66,11 @@ public final class Variables {
     private static Setting withoutComment(String flag, String text, String variable)
             throws StartupException {
         String value = text.replaceFirst("(?s)(^(?=#\\s)|\\s+)#.*", "");
-        // Such a directory may hold data, and such a password may be right.
-        boolean isLiteral = List.of("data-dir", "backup-to", "follow-user").contains(flag);
+        if (flag.equals("data-dir")) {
+            return new Setting(flag, text, variable); // DataLocation looks whether it exists.
+        }
+        // Such a target may hold a backup, and such a password may be right.
+        boolean isLiteral = flag.equals("backup-to") || flag.equals("follow-user");
         if (!value.equals(text)
                 && (isLiteral || !text.substring(value.length()).matches("\\s*#(\\s.*)?\\s*"))) {
             throw new StartupException(

@@ -206,7 +206,6 @@ final class DroppedSettingsTest {
             strings = {
                 "ETCD_NAME=node #1",
                 "ETCD_CORS=a, # first\n b",
-                "ETCD_DATA_DIR=/data # note",
                 "ETCD_BACKUP_TO=/backups # note",
                 "ETCD_FOLLOW_USER=root:secret # word"
             })
