@@ -26,13 +26,16 @@ import java.util.List;
  * with the first one. That ends when its input does, at the latest with this JVM.
  */
 final class PostgresNode implements AutoCloseable {
-    /** PostgreSQL refuses to run as root. Each line of the input restarts Patroni alone. */
+    /**
+     * PostgreSQL refuses to run as root. Each line of the input restarts Patroni alone. A child
+     * reads it, because only a shell that waits for one reaps a PostgreSQL that has stopped.
+     */
     private static final String SCRIPT =
             """
             [ "$PATRONI_ETCD3_HOSTS" ] || unset PATRONI_ETCD3_HOSTS
             while :; do
                 setpriv --reuid=postgres --regid=postgres --init-groups patroni patroni.yml &
-                read -r line || exit 0
+                sh -c 'read -r line' || exit 0
                 kill $! && wait $!
                 echo restarted
             done
