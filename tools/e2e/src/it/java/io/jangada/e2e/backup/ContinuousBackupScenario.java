@@ -117,10 +117,13 @@ final class ContinuousBackupScenario {
         assertThat(cluster.client().users().roles().names()).containsExactly("auditor");
 
         awaitBackup();
-        ExitResult ambiguous = restore(0, cluster.directory().resolve("late"), revision);
+        ExitResult ambiguous = restore(0, cluster.directory().resolve("late"));
         assertThat(ambiguous.status()).isEqualTo(1);
         assertThat(ambiguous.out()).contains("holds 2 timelines; choose one");
         assertThat(cluster.directory().resolve("late")).doesNotExist();
+        ExitResult onlyOne =
+                restore(0, cluster.directory().resolve("early"), "--to-revision", "" + revision);
+        assertThat(onlyOne.status()).as(onlyOne.out()).isZero();
     }
 
     private void write(AtomicBoolean stop) {
@@ -215,9 +218,10 @@ final class ContinuousBackupScenario {
         });
     }
 
-    private ExitResult restore(int member, Path data, long revision) {
+    private ExitResult restore(int member, Path data, String... moment) {
         List<String> arguments = new ArrayList<>(List.of("snapshot", "restore"));
-        arguments.addAll(List.of("--from", target.location(), "--to-revision", "" + revision));
+        arguments.addAll(List.of("--from", target.location()));
+        arguments.addAll(List.of(moment));
         arguments.addAll(cluster.identityFlags(member, data));
         return target.runTool(cluster.directory(), arguments.toArray(String[]::new));
     }
@@ -226,7 +230,7 @@ final class ContinuousBackupScenario {
     private void restoreCluster(long revision) {
         Function<Integer, Path> data = member -> cluster.directory().resolve("restored" + member);
         for (int i = 0; i < EndToEndCluster.MEMBERS; i++) {
-            ExitResult restored = restore(i, data.apply(i), revision);
+            ExitResult restored = restore(i, data.apply(i), "--to-revision", "" + revision);
             assertThat(restored.status()).as(restored.out()).isZero();
             assertThat(data.apply(i).resolve("replay.tmp")).doesNotExist();
         }
