@@ -1,7 +1,7 @@
 package io.jangada.backup.etcdfile;
 
 import com.google.common.collect.AbstractIterator;
-import com.google.protobuf.UInt32Value;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 
 import io.jangada.backup.bbolt.BboltWriter.Entry;
@@ -11,6 +11,8 @@ import io.jangada.kv.store.StoreSnapshot;
 
 import org.jspecify.annotations.Nullable;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -95,9 +97,17 @@ record KeyBucketEntries(StoreSnapshot snapshot) implements Iterable<Entry> {
         if (!bytes.hasRemaining()) {
             return;
         }
-        // This message is a tag of one byte and a varint, as the start of the field is.
-        byte[] prefix = UInt32Value.of(bytes.remaining()).toByteArray();
-        prefix[0] = (byte) (field << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        byte[] prefix =
+                new byte
+                        [CodedOutputStream.computeTagSize(field)
+                                + CodedOutputStream.computeUInt32SizeNoTag(bytes.remaining())];
+        CodedOutputStream out = CodedOutputStream.newInstance(prefix);
+        try {
+            out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt32NoTag(bytes.remaining());
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
         parts.add(ByteBuffer.wrap(prefix));
         parts.add(bytes);
     }

@@ -342,7 +342,7 @@ public final class SourceForwarder implements Agent, AutoCloseable {
                 // The round has read the log, which has an attempt before the source has its fence.
                 end(fallback);
             } else {
-                // The keys of a lease decide who may use it, but a renewal cannot wait for them.
+                // A lease's keys decide which users may use it, but a renewal cannot wait.
                 boolean renews = request instanceof SourceRequest.LeaseQuery query && query.renew();
                 awaitStore(renews ? 0 : clearance.revision(), () -> judge(clearance));
             }
