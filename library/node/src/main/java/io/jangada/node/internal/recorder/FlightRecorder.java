@@ -23,9 +23,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Records the most recent inputs and random draws of the Raft core in a ring file ({@link
@@ -82,10 +79,7 @@ public final class FlightRecorder implements Agent {
     private final int halfBytes;
     private final FlightRecorderWriter file;
 
-    /** The frames that are not written yet, and their size. */
-    private final Queue<ByteBuffer> pending = new ConcurrentLinkedQueue<>();
-
-    private final AtomicInteger pendingBytes = new AtomicInteger();
+    private final FrameQueue pending = new FrameQueue();
     private volatile boolean disabled;
 
     /** Whether more than an idle member's heartbeats was recorded since the last paced turn. */
@@ -97,6 +91,7 @@ public final class FlightRecorder implements Agent {
     // Owned by the driver thread.
     private final OutputHash hash = new OutputHash();
     private final CodecBuffer encodedInput = new CodecBuffer();
+    private ByteBuffer frame = ByteBuffer.allocate(0);
     private @Nullable Input stepInput;
     private long[] draws = NO_DRAWS;
     private int remainingBytes;
@@ -265,10 +260,9 @@ public final class FlightRecorder implements Agent {
         if (steps < 0 || disabled) {
             return;
         }
-        ByteBuffer frame;
         try {
             encodedInput.encode(input);
-            frame = FlightRecorderFormat.step(encodedInput, drawn, outputs, hash);
+            frame = FlightRecorderFormat.step(frame, encodedInput, drawn, outputs, hash);
         } catch (RuntimeException failed) {
             disable("an input could not be recorded", failed);
             return;
@@ -288,10 +282,9 @@ public final class FlightRecorder implements Agent {
         }
     }
 
-    private void enqueue(ByteBuffer frame) {
-        remainingBytes -= frame.limit();
-        pendingBytes.addAndGet(frame.limit());
-        pending.add(frame);
+    private void enqueue(ByteBuffer complete) {
+        remainingBytes -= complete.limit();
+        pending.add(complete);
     }
 
     private boolean isBacklogLarge() {
@@ -314,12 +307,8 @@ public final class FlightRecorder implements Agent {
      */
     @Override
     public synchronized boolean doWork() {
-        List<ByteBuffer> frames = new ArrayList<>();
-        for (int left = pending.size(); left > 0; left--) {
-            frames.add(pending.remove());
-            pendingBytes.addAndGet(-frames.getLast().limit());
-        }
-        if (disabled || frames.isEmpty()) {
+        byte[] frames = pending.takeAll();
+        if (disabled || frames.length == 0) {
             return false;
         }
         try {
@@ -358,7 +347,7 @@ public final class FlightRecorder implements Agent {
 
     /** The number of queued bytes that are not written yet. */
     public long pendingBytes() {
-        return pendingBytes.get();
+        return pending.bytes();
     }
 
     public boolean isDisabled() {

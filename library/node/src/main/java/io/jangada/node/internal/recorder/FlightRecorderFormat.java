@@ -99,13 +99,16 @@ public final class FlightRecorderFormat {
     }
 
     /** The writer fills in the checksum. */
-    private static ByteBuffer startFrame(byte kind, int bytes) {
-        return ByteBuffer.allocate(FRAME_HEADER_BYTES + bytes).putInt(bytes).putInt(0).put(kind);
+    private static ByteBuffer startFrame(@Nullable ByteBuffer spare, byte kind, int bytes) {
+        int size = FRAME_HEADER_BYTES + bytes;
+        ByteBuffer to =
+                spare != null && spare.capacity() >= size ? spare : ByteBuffer.allocate(size);
+        return to.clear().putInt(bytes).putInt(0).put(kind);
     }
 
     /** Returns the first frame of a half; see {@link Recording.Half}. */
     static ByteBuffer begin(ServerId self, Settings settings, int before, long last, Bytes state) {
-        ByteBuffer to = startFrame(BEGIN, BEGIN_BYTES + state.size()).putLong(self.value());
+        ByteBuffer to = startFrame(null, BEGIN, BEGIN_BYTES + state.size()).putLong(self.value());
         to.putLong(settings.electionTimeoutMin()).putLong(settings.heartbeat());
         to.putLong(settings.appendBytesMax()).putLong(settings.appendEntriesMax());
         to.putLong(settings.windowMessagesMax()).putLong(settings.windowBytesMax());
@@ -115,12 +118,19 @@ public final class FlightRecorderFormat {
         return to.flip();
     }
 
-    /** Returns the frame of a step. {@code outputs} is null if the step threw. */
+    /**
+     * Returns the frame of a step, in {@code spare} if it fits. {@code outputs} is null if the step
+     * threw.
+     */
     static ByteBuffer step(
-            CodecBuffer input, long[] draws, @Nullable List<Output> outputs, OutputHash hash) {
+            ByteBuffer spare,
+            CodecBuffer input,
+            long[] draws,
+            @Nullable List<Output> outputs,
+            OutputHash hash) {
         List<Output> hashed = outputs == null ? List.of() : outputs;
         int bytes = STEP_BYTES + Long.BYTES * draws.length + input.size();
-        ByteBuffer to = startFrame(outputs == null ? BROKEN : STEP, bytes);
+        ByteBuffer to = startFrame(spare, outputs == null ? BROKEN : STEP, bytes);
         to.putInt(hashed.size()).putInt(hash.of(hashed)).put((byte) draws.length);
         for (long draw : draws) {
             to.putLong(draw);

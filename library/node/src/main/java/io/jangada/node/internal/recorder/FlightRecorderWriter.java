@@ -5,7 +5,6 @@ import io.jangada.node.storage.Disk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.List;
 
 /**
  * Writes the two halves of the flight recorder file alternately. It never calls fsync, so the data
@@ -25,14 +24,16 @@ final class FlightRecorderWriter {
     }
 
     /** Fills in the checksums of the frames, and writes them. A state frame starts a half. */
-    @SuppressWarnings("ByteBufferBackingArray") // Each buffer spans its own array.
-    void write(List<ByteBuffer> frames) throws IOException {
+    @SuppressWarnings("ByteBufferBackingArray") // A header spans its own array.
+    void write(byte[] frames) throws IOException {
         if (sequence < 0) {
             open();
         }
         ByteArrayOutputStream run = new ByteArrayOutputStream();
-        for (ByteBuffer frame : frames) {
-            ByteBuffer payload = frame.position(FlightRecorderFormat.FRAME_HEADER_BYTES).slice();
+        ByteBuffer all = ByteBuffer.wrap(frames);
+        for (int start = 0; start < frames.length; ) {
+            int payloadStart = start + FlightRecorderFormat.FRAME_HEADER_BYTES;
+            ByteBuffer payload = all.slice(payloadStart, all.getInt(start));
             if (payload.get(0) == FlightRecorderFormat.BEGIN) {
                 flush(run);
                 offsetInHalf = 0;
@@ -40,7 +41,10 @@ final class FlightRecorderWriter {
             }
             int checksum =
                     FlightRecorderFormat.checksum(sequence, offsetInHalf + run.size(), payload);
-            run.writeBytes(frame.putInt(Integer.BYTES, checksum).array());
+            int end = payloadStart + payload.limit();
+            all.putInt(start + Integer.BYTES, checksum);
+            run.write(frames, start, end - start);
+            start = end;
         }
         flush(run);
     }
