@@ -105,8 +105,7 @@ public final class Applier<R> implements Agent {
         this.own = state;
         this.capture = new SnapshotCapture(adapter, snapshotGuard, inbox, wake, own);
         this.status = new ApplyStatus(adapter);
-        this.entries =
-                new EntryApplier<>(adapter, own, proposals, self, boot, this::requestSnapshot);
+        this.entries = new EntryApplier<>(adapter, own, proposals, self, boot);
         this.patches = new PatchMailbox(adapter, inbox, this::wake);
         this.snapshotGuard = snapshotGuard;
         this.digests = new StateDigests(machine, own.timers(), snapshotGuard);

@@ -58,7 +58,6 @@ public final class EntryApplier<R> {
     private final PendingProposals<R> proposals;
     private final ServerId self;
     private final long boot;
-    private final Runnable requestSnapshot;
     private final ProposalReader reader = new ProposalReader();
     private final boolean timed;
 
@@ -77,8 +76,7 @@ public final class EntryApplier<R> {
             NodeState own,
             PendingProposals<R> proposals,
             ServerId self,
-            long boot,
-            Runnable requestSnapshot) {
+            long boot) {
         this.adapter = adapter;
         this.machine = adapter.machine();
         this.own = own;
@@ -90,7 +88,6 @@ public final class EntryApplier<R> {
         this.proposals = proposals;
         this.self = self;
         this.boot = boot;
-        this.requestSnapshot = requestSnapshot;
     }
 
     Kind apply(long index, Payload payload) {
@@ -132,9 +129,8 @@ public final class EntryApplier<R> {
             case Fragment fragment -> applyFragment(index, fragment);
             case NodeCommand command -> applyNodeCommand(index, command);
             case EntryContent.Configuration(Members members) -> {
-                if (own.onConfiguration(members) && members.all().contains(self)) {
-                    // After a restart, only a snapshot proves that the removal was committed.
-                    requestSnapshot.run();
+                if (own.onConfiguration(members)) {
+                    own.lastRemovalIndex = index;
                 }
             }
             case EntryContent.NoOp ignored -> {}

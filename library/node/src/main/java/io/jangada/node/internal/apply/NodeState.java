@@ -45,6 +45,7 @@ public final class NodeState {
     private final VersionSupport support;
     private volatile int clusterVersion = ClusterVersion.INITIAL;
     private volatile RemovedMembers removedMembers = RemovedMembers.NONE;
+    volatile long lastRemovalIndex;
     private final SessionTable sessions = new SessionTable();
     private TimerTable timers = new TimerTable();
     private final EventLog events = new EventLog();
@@ -138,6 +139,11 @@ public final class NodeState {
         }
         clusterVersion = command.clusterVersion();
         recordedTerm = 0;
+    }
+
+    /** The last entry since the start that has removed a member, or 0. Any thread. */
+    public long lastRemovalIndex() {
+        return lastRemovalIndex;
     }
 
     /** Applies a committed configuration, and returns whether it recorded a removal. */

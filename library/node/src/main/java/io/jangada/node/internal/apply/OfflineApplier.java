@@ -57,7 +57,7 @@ public final class OfflineApplier<R> {
     public OfflineApplier(DurableStateMachine<R> machine, Position stored) {
         adapter = new MachineAdapter<>(machine, stored, own);
         PendingProposals<R> none = new PendingProposals<>(1, 1, MemoryShare.UNLIMITED);
-        entries = new EntryApplier<>(adapter, own, none, SELF, 0, () -> {});
+        entries = new EntryApplier<>(adapter, own, none, SELF, 0);
     }
 
     /** Returns the loader for the bytes of a snapshot or checkpoint. Call this before any entry. */

@@ -31,6 +31,7 @@ public final class CatchUpWorker implements Agent {
     private boolean started;
     private boolean idle;
     private long writtenIndex;
+    private long durableRemovalIndex;
 
     /**
      * @param read starts a linearizable read that passes {@link #track}
@@ -95,12 +96,16 @@ public final class CatchUpWorker implements Agent {
 
     /** Returns false if there was nothing to write. */
     public boolean writeHint() {
+        long removalIndex = localState.removalIndex(); // First, so that the hint covers it.
         LogPosition committed = localState.committed();
-        if (!started || !caughtUp || driver.isStopped() || committed.index() <= writtenIndex) {
+        boolean provesRemoval = removalIndex > durableRemovalIndex;
+        boolean isDue = provesRemoval || committed.index() > writtenIndex;
+        if (!started || !caughtUp || driver.isStopped() || !isDue) {
             return false;
         }
         writtenIndex = committed.index();
-        hint.write(committed);
+        durableRemovalIndex = removalIndex;
+        hint.write(committed, /* durably= */ provesRemoval);
         return true;
     }
 

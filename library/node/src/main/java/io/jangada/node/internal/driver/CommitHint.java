@@ -11,9 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The file that names a committed entry of this member's log. It is overwritten in place and never
- * fsynced, because an older value is still true, and a member that finds a leader needs none. So no
- * failure of this file stops the member. node/FORMATS.md has the format. One thread at a time.
+ * The file that names a committed entry of this member's log. It is overwritten in place, and
+ * fsynced only after a member's removal. An older value is still true, and a member that finds a
+ * leader needs none, so no failure of this file stops the member. node/FORMATS.md has the format.
+ * One thread at a time.
  */
 public final class CommitHint {
     public static final String FILE = "commit";
@@ -51,13 +52,16 @@ public final class CommitHint {
         return exists ? new LogPosition(index, term) : null;
     }
 
-    void write(LogPosition committed) {
+    void write(LogPosition committed, boolean durably) {
         try {
             if (!exists) {
                 disk.create(FILE, BYTES);
                 exists = true;
             }
             disk.write(FILE, 0, encode(committed.index(), committed.term()));
+            if (durably) {
+                disk.force(FILE);
+            }
         } catch (IOException unwritten) {
             warnOnce("written", unwritten);
         }

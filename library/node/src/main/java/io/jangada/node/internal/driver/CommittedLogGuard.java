@@ -50,10 +50,11 @@ final class CommittedLogGuard {
     /** A peer has the proposal with this {@link EntryCodec#fingerprint} in that entry. */
     private record PeerProposal(LogPosition entry, long fingerprint) {}
 
+    final LogPosition committedAtStart;
+
     private final Raft raft;
     private final LogPosition hint;
     private final LogPosition machine;
-    private final LogPosition committedAtStart;
     private final LongSupplier firstSuspectIndex;
     private final TermRequests termRequests;
     private final Proposals proposals;

@@ -165,6 +165,8 @@ public final class Driver<R> implements Agent, ProtocolRunner {
         parts.repairs.publishCounts();
         parts.snapshots.installer().start(snapshot, commitIndex);
         parts.snapshots.strategy().start();
+        parts.membership.tracker.start(
+                protocol.core(), parts.committedLog.committedAtStart.index());
         parts.membership.tracker.update(protocol.core(), commitIndex, turnNanos);
     }
 

@@ -30,6 +30,7 @@ public final class LocalStateLoader {
     private volatile boolean requested;
     private volatile long targetIndex = UNDECIDED;
     private volatile LogPosition committed = LogPosition.START;
+    private volatile long removalIndex;
     private volatile @Nullable Runnable onCommit;
 
     public LocalStateLoader(Applier<?> applier) {
@@ -46,6 +47,11 @@ public final class LocalStateLoader {
         return committed;
     }
 
+    /** The last applied removal of a member up to {@link #committed}, or 0. */
+    long removalIndex() {
+        return removalIndex;
+    }
+
     public void wakeOnCommit(@Nullable Runnable wake) {
         onCommit = wake;
     }
@@ -58,10 +64,19 @@ public final class LocalStateLoader {
         boolean termDurable = raft.durableTerm() == status.currentTerm();
         if (index > committed.index() && index >= status.snapshotIndex() && termDurable) {
             committed = new LogPosition(index, raft.term(index));
-            Runnable wake = onCommit;
-            if (wake != null) {
-                wake.run();
-            }
+            wakeHintWriter();
+        }
+        long removal = applier.state().lastRemovalIndex();
+        if (removal > removalIndex && removal <= committed.index()) {
+            removalIndex = removal;
+            wakeHintWriter();
+        }
+    }
+
+    private void wakeHintWriter() {
+        Runnable wake = onCommit;
+        if (wake != null) {
+            wake.run();
         }
     }
 

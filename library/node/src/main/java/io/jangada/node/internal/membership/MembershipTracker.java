@@ -48,12 +48,14 @@ public final class MembershipTracker {
         return !settled || removed;
     }
 
+    /** Precedes the first update. The disk shows the log to be committed up to {@code known}. */
+    public void start(Raft raft, long known) {
+        committedAtStart = lastCommittedConfiguration(raft, known);
+        replayConfigurations(raft);
+    }
+
     /** Called at each review of the driver. */
     public void update(Raft raft, long commitIndex, long now) {
-        if (reportedIndex < 0) {
-            committedAtStart = committedByLog(raft);
-            replayConfigurations(raft);
-        }
         long index = Math.max(commitIndex, committedAtStart);
         if (!settled) {
             // Without its snapshot the core falls back on the configuration that the member was
@@ -76,16 +78,18 @@ public final class MembershipTracker {
     }
 
     /**
-     * Returns the index of the last but one configuration entry after the commit index, or 0. A
-     * restart loses the commit index, but a leader appends a configuration only when the previous
-     * one is committed (Raft thesis §4.1).
+     * Returns the index of the last configuration entry after the core's commit index that is
+     * certainly committed, or 0. All but the last one are, since a leader appends a configuration
+     * only when the previous one is committed (Raft thesis §4.1). A member learns of its own
+     * removal from a peer, for which it must still count as a member.
      */
-    private static long committedByLog(Raft raft) {
+    private long lastCommittedConfiguration(Raft raft, long known) {
         Status status = raft.status();
         boolean hasSuccessor = false;
         for (long index = status.durableIndex(); index > status.commitIndex(); index--) {
             if (!raft.members(index).equals(raft.members(index - 1))) {
-                if (hasSuccessor) {
+                boolean stays = raft.members(index).all().contains(context.config().self());
+                if (hasSuccessor || (index <= known && stays)) {
                     return index;
                 }
                 hasSuccessor = true;
