@@ -94,12 +94,19 @@ public record MemberChangeExecutor(
     }
 
     private final class Execution extends MembershipChanger {
+        /** {@code CallChecks} has just made the read of the first attempt. */
+        private volatile boolean hasRead = true;
+
         Execution(MembershipChange change) {
             super(replica.node(), change, /* acceptsRepeat= */ false);
         }
 
         @Override
         protected CompletableFuture<?> readBarrier() {
+            if (hasRead) {
+                hasRead = false;
+                return CompletableFuture.completedFuture(null);
+            }
             CompletableFuture<ReadOutcome> read = new CompletableFuture<>();
             replica.read(read::complete);
             return read.thenAccept(outcome -> {
