@@ -152,6 +152,9 @@ final class RocksDbOptions implements AutoCloseable {
         // A compaction holds a file's whole index in memory, uncompressed. With long keys that is
         // far more than the compressed data, by which alone RocksDB would end the file.
         settings.setProperty("target_file_size_is_upper_bound", "true");
+        // An insert searches from the last one of its kind, so ascending keys take a few steps.
+        settings.setProperty(
+                "memtable_insert_with_hint_prefix_extractor", "rocksdb.CappedPrefix.1");
         return Objects.requireNonNull(
                 ColumnFamilyOptions.getColumnFamilyOptionsFromProps(settings),
                 "RocksDB does not know " + settings);

@@ -3,7 +3,10 @@ package io.jangada.kv.internal.disk;
 /** Divides the heap that a store on an engine may use, and sizes the buffers of one request. */
 public record EngineMemory(long cacheBytes) {
 
-    private static final long BUFFER_BYTES_MAX = 4 << 20;
+    /** The records of a large delete then reach the engine while they are in the CPU's cache. */
+    private static final long BUFFER_BYTES_MAX = 1 << 20;
+
+    private static final long SORT_BYTES_MAX = 2 << 20;
     private static final long READ_AHEAD_BYTES_MAX = 256 << 10;
 
     public EngineMemory {
@@ -20,7 +23,7 @@ public record EngineMemory(long cacheBytes) {
 
     /** The changes below which a buffered commit waits for later ones. */
     long bufferedCommitBytes() {
-        return writeBufferBytes() / 8;
+        return Math.min(cacheBytes / 32, BUFFER_BYTES_MAX / 2);
     }
 
     long indexBytes() {
@@ -38,6 +41,6 @@ public record EngineMemory(long cacheBytes) {
 
     /** The keys and values that one sorted range holds; it always holds two pairs. */
     long sortBytes() {
-        return writeBufferBytes() / 2;
+        return Math.min(cacheBytes / 8, SORT_BYTES_MAX);
     }
 }
