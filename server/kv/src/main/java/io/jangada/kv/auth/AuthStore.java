@@ -53,39 +53,60 @@ public final class AuthStore {
         public static final State INITIAL = new State(false, 1, new TreeMap<>(), new TreeMap<>());
     }
 
-    private record PermittedRanges(KeyRangeSet toRead, KeyRangeSet toWrite) {}
+    private record PermittedRanges(KeyRangeSet toRead, KeyRangeSet toWrite) {
+        static final PermittedRanges NONE = of(List.of());
 
-    /** A state together with each user's precomputed key ranges. */
-    private record IndexedState(
-            State state, Map<String, PermittedRanges> allowed, long readRestrictedRevision) {
-        private static IndexedState of(State state, long readRestrictedRevision) {
-            Map<String, PermittedRanges> allowed = new TreeMap<>();
-            Map<String, PermittedRanges> byRole = new TreeMap<>();
-            state.permissions.forEach((role, granted) -> byRole.put(role, allowed(granted)));
-            state.users.forEach((name, user) -> allowed.put(name, allowed(user, byRole)));
-            return new IndexedState(state, allowed, readRestrictedRevision);
+        static PermittedRanges of(List<Permission> granted) {
+            return new PermittedRanges(
+                    select(granted, Permission.Type::reads),
+                    select(granted, Permission.Type::writes));
         }
 
-        private static PermittedRanges allowed(User user, Map<String, PermittedRanges> byRole) {
-            List<PermittedRanges> roles =
-                    user.roles.stream().map(byRole::get).filter(Objects::nonNull).toList();
+        private static KeyRangeSet select(List<Permission> all, Predicate<Permission.Type> types) {
+            return new KeyRangeSet(
+                    all.stream()
+                            .filter(one -> types.test(one.type()))
+                            .map(Permission::keyRange)
+                            .toList());
+        }
+
+        static PermittedRanges union(List<PermittedRanges> roles) {
             return new PermittedRanges(
                     KeyRangeSet.union(roles.stream().map(PermittedRanges::toRead).toList()),
                     KeyRangeSet.union(roles.stream().map(PermittedRanges::toWrite).toList()));
         }
+    }
 
-        private static PermittedRanges allowed(List<Permission> granted) {
-            List<KeyRange> toRead = new ArrayList<>();
-            List<KeyRange> toWrite = new ArrayList<>();
-            for (Permission one : granted) {
-                if (one.type().reads()) {
-                    toRead.add(one.keyRange());
-                }
-                if (one.type().writes()) {
-                    toWrite.add(one.keyRange());
-                }
-            }
-            return new PermittedRanges(new KeyRangeSet(toRead), new KeyRangeSet(toWrite));
+    /** A state together with the precomputed key ranges of each role and each user. */
+    private record IndexedState(
+            State state,
+            Map<String, PermittedRanges> byRole,
+            Map<String, PermittedRanges> byUser,
+            long readRestrictedRevision) {
+        static final IndexedState INITIAL = new IndexedState(State.INITIAL, Map.of(), Map.of(), 0);
+
+        /** Indexes another state. A role that has not changed keeps its ranges. */
+        IndexedState next(State next, long restrictedRevision) {
+            Map<String, PermittedRanges> roles = new TreeMap<>();
+            next.permissions.forEach((role, granted) -> {
+                boolean isKept = granted.equals(state.permissions.get(role));
+                roles.put(role, isKept ? byRole.get(role) : PermittedRanges.of(granted));
+            });
+            Map<String, PermittedRanges> users = new TreeMap<>();
+            next.users.forEach((name, user) -> {
+                var granted = user.roles.stream().map(roles::get).filter(Objects::nonNull);
+                users.put(name, PermittedRanges.union(granted.toList()));
+            });
+            return new IndexedState(next, roles, users, restrictedRevision);
+        }
+
+        /** Returns null if {@code caller} may use every key. */
+        @Nullable PermittedRanges rangesOf(Caller caller) {
+            User user = state.users.get(caller.name());
+            boolean isRoot = user != null && user.roles.contains(ROOT);
+            return !state.enabled || isRoot
+                    ? null
+                    : byUser.getOrDefault(caller.name(), PermittedRanges.NONE);
         }
     }
 
@@ -97,7 +118,7 @@ public final class AuthStore {
 
     /** Creates a store with this state. */
     public AuthStore(State state) {
-        this.current = IndexedState.of(state, state.revision);
+        this.current = IndexedState.INITIAL.next(state, state.revision);
     }
 
     /** Returns the current state, which the caller must not modify. */
@@ -120,13 +141,13 @@ public final class AuthStore {
      * call this.
      */
     public @Nullable Refusal apply(AuthCommand command) {
-        State old = current.state;
-        StateUpdate change = new StateUpdate(old);
+        IndexedState old = current;
+        StateUpdate change = new StateUpdate(old.state);
         Refusal refusal = change.apply(command);
         if (refusal == null && change.changed) {
             State next = change.state();
             long restricted = mayRestrictReads(command) ? next.revision : readRestrictedRevision();
-            current = IndexedState.of(next, restricted);
+            current = old.next(next, restricted);
         }
         return refusal;
     }
@@ -154,8 +175,7 @@ public final class AuthStore {
      * each other.
      */
     public @Nullable Refusal checkRoot(Caller caller) {
-        IndexedState now = current;
-        if (!now.state.enabled || isRoot(now, caller)) {
+        if (current.rangesOf(caller) == null) {
             return null;
         }
         return caller.name().isEmpty() ? Refusal.USER_EMPTY : Refusal.PERMISSION_DENIED;
@@ -175,11 +195,8 @@ public final class AuthStore {
         if (checkCaller(now, caller) != null) {
             return List.of();
         }
-        if (!now.state.enabled || isRoot(now, caller)) {
-            return List.of(keyRange);
-        }
-        PermittedRanges allowed = now.allowed.get(caller.name());
-        return allowed == null ? List.of() : allowed.toRead.partsOf(keyRange);
+        PermittedRanges allowed = now.rangesOf(caller);
+        return allowed == null ? List.of(keyRange) : allowed.toRead.partsOf(keyRange);
     }
 
     @Nullable Refusal checkWrite(Caller caller, KeyRange keyRange) {
@@ -188,36 +205,20 @@ public final class AuthStore {
 
     /** Checks a sorted set of keys, given as in {@link KeyRangeSet#coversAll}. */
     @Nullable Refusal checkReadAll(Caller caller, Function<Key, @Nullable Key> ceiling) {
-        return checkAll(caller, ceiling, PermittedRanges::toRead);
+        return check(caller, allowed -> allowed.toRead.coversAll(ceiling));
     }
 
     @Nullable Refusal checkWriteAll(Caller caller, Function<Key, @Nullable Key> ceiling) {
-        return checkAll(caller, ceiling, PermittedRanges::toWrite);
-    }
-
-    private @Nullable Refusal checkAll(
-            Caller caller,
-            Function<Key, @Nullable Key> ceiling,
-            Function<PermittedRanges, KeyRangeSet> access) {
-        IndexedState now = current;
-        if (checkCaller(now, caller) == null && (!now.state.enabled || isRoot(now, caller))) {
-            return null; // Without reading a key, which may be on disk.
-        }
-        // An empty set needs no permission, not even from a user that does not exist.
-        return ceiling.apply(Key.EMPTY) == null
-                ? null
-                : check(caller, allowed -> access.apply(allowed).coversAll(ceiling));
+        return check(caller, allowed -> allowed.toWrite.coversAll(ceiling));
     }
 
     private @Nullable Refusal check(Caller caller, Predicate<PermittedRanges> permits) {
         IndexedState now = current;
         Refusal unauthenticated = checkCaller(now, caller);
-        if (unauthenticated != null || !now.state.enabled || isRoot(now, caller)) {
-            return unauthenticated;
-        }
-        PermittedRanges allowed = now.allowed.get(caller.name());
-        boolean permitted = allowed != null && permits.test(allowed);
-        return permitted ? null : Refusal.PERMISSION_DENIED;
+        PermittedRanges allowed = now.rangesOf(caller);
+        return unauthenticated != null || allowed == null || permits.test(allowed)
+                ? unauthenticated
+                : Refusal.PERMISSION_DENIED;
     }
 
     private static @Nullable Refusal checkCaller(IndexedState now, Caller caller) {
@@ -228,11 +229,6 @@ public final class AuthStore {
             return Refusal.USER_EMPTY;
         }
         return caller.revision() < now.state.revision ? Refusal.OLD_AUTH_REVISION : null;
-    }
-
-    private static boolean isRoot(IndexedState now, Caller caller) {
-        User user = now.state.users.get(caller.name());
-        return user != null && user.roles.contains(ROOT);
     }
 
     /** Applies one command to a copy of the state. */

@@ -84,7 +84,7 @@ public final class Authorizer {
                 }
                 yield refusal != null || put.lease() == 0 || !checkedLeases.add(put.lease())
                         ? refusal
-                        : checkLease(caller, put.lease(), store);
+                        : checkLeaseWrite(caller, put.lease(), store);
             }
             case DeleteRange delete -> {
                 Refusal refusal = authStore.get().checkWrite(caller, delete.keyRange());
@@ -122,15 +122,6 @@ public final class Authorizer {
      * Checks a lease renewal or revocation, which needs write permission on all the lease's keys.
      */
     public @Nullable Refusal checkLeaseWrite(Caller caller, long lease, Store store) {
-        if (!isEnabled()) {
-            return null;
-        }
-        Refusal refusal = authStore.get().checkCaller(caller);
-        return refusal != null ? refusal : checkLease(caller, lease, store);
-    }
-
-    /** Checks write permission on all keys attached to the lease. */
-    private @Nullable Refusal checkLease(Caller caller, long lease, Store store) {
         return authStore.get().checkWriteAll(caller, from -> store.nextLeasedKey(lease, from));
     }
 
@@ -139,16 +130,11 @@ public final class Authorizer {
      * the caller.
      */
     public @Nullable Refusal checkLeaseRead(Caller caller, Collection<Long> leases, Store store) {
-        if (!isEnabled()) {
-            return null;
-        }
-        Refusal refusal = authStore.get().checkCaller(caller);
+        AuthStore auth = authStore.get();
+        Refusal refusal = auth.checkCaller(caller);
         for (long lease : leases) {
             if (refusal == null) {
-                refusal =
-                        authStore
-                                .get()
-                                .checkReadAll(caller, from -> store.nextLeasedKey(lease, from));
+                refusal = auth.checkReadAll(caller, from -> store.nextLeasedKey(lease, from));
             }
         }
         return refusal;

@@ -2,17 +2,18 @@ package io.jangada.kv.internal.command;
 
 import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
+import io.jangada.kv.KeyRange;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Result;
 import io.jangada.kv.Value;
-import io.jangada.kv.internal.disk.KeyVersions;
 import io.jangada.kv.internal.disk.PairCollector;
 import io.jangada.kv.internal.disk.VersionReader;
 import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.mvcc.KeyInterval;
+import io.jangada.kv.internal.mvcc.KeyIntervalSet;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.record.EncodedVersion;
 import io.jangada.kv.internal.record.Records;
@@ -25,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * The write path of the store: creates the versions of one revision at a time. No reader can pin
@@ -49,8 +49,11 @@ final class RevisionWriter {
 
     private boolean changed;
 
-    /** Null unless the current command has deleted a range. */
-    private @Nullable DeletedRanges deletedRanges;
+    /**
+     * Null unless the current command has deleted a range. Nested transactions can hold tens of
+     * thousands of overlapping deletes, and each would walk the tombstones of those before it.
+     */
+    private @Nullable KeyIntervalSet deletedRanges;
 
     /** Creates a writer that continues after {@code revision}. */
     RevisionWriter(
@@ -69,7 +72,7 @@ final class RevisionWriter {
     Result.PutResult put(Put put, ResultBudget budget) {
         Key key = put.key();
         if (deletedRanges != null) {
-            deletedRanges.put(key);
+            deletedRanges.removeIntervalOf(key); // A later delete has to find this key.
         }
         KeyVersion loaded = put.prevKv() || put.ignoreValue() ? liveVersion(key) : null;
         Value value =
@@ -91,30 +94,31 @@ final class RevisionWriter {
         PairCollector prevs =
                 versions.collector(budget, Range.of(delete.keyRange()), currentRevision);
         long keysBefore = sizes.keys();
-        Consumer<KeyVersions> deleteKey =
-                history -> {
-                    StoredVersion old = history.newest();
-                    if (!old.isTombstone()) {
-                        writeTombstone(old.key(), old);
-                        if (delete.prevKv() && budget.tryAdd(old, false)) {
-                            prevs.add(old);
-                        }
-                    }
-                };
-        if (delete.keyRange().isSingleKey()) {
-            versions.in(delete.keyRange()).forEach(deleteKey);
-        } else {
-            if (deletedRanges == null) {
-                deletedRanges = new DeletedRanges();
-            }
-            for (KeyInterval part : deletedRanges.add(KeyInterval.of(delete.keyRange()))) {
-                versions.forEachLive(part, currentRevision, deleteKey);
+        for (Iterable<StoredVersion> part : findLive(delete.keyRange())) {
+            for (StoredVersion old : part) {
+                writeTombstone(old);
+                if (delete.prevKv() && budget.tryAdd(old, false)) {
+                    prevs.add(old);
+                }
             }
         }
         return new Result.DeleteResult(
                 revision(),
                 keysBefore - sizes.keys(),
                 budget.tryRead(() -> prevs.finish(currentRevision)).orElse(List.of()));
+    }
+
+    private List<Iterable<StoredVersion>> findLive(KeyRange keys) {
+        if (keys.isSingleKey()) {
+            StoredVersion live = liveVersion(keys.key());
+            return live == null ? List.of() : List.of(List.of(live));
+        }
+        if (deletedRanges == null) {
+            deletedRanges = new KeyIntervalSet();
+        }
+        return deletedRanges.add(KeyInterval.of(keys)).stream()
+                .map(part -> versions.live(part, currentRevision, Long.MAX_VALUE))
+                .toList();
     }
 
     /** Ends a lease and deletes its keys. */
@@ -126,11 +130,7 @@ final class RevisionWriter {
                 keys.add(attached.next());
                 bytes += SizeAccounting.OVERHEAD + keys.getLast().size();
             }
-            Iterator<@Nullable KeyVersions> histories = versions.getAll(keys).iterator();
-            for (Key key : keys) {
-                KeyVersions history = histories.next();
-                writeTombstone(key, history == null ? null : history.newest());
-            }
+            versions.newestOfLeased(keys).forEach(this::writeTombstone);
         }
     }
 
@@ -149,10 +149,9 @@ final class RevisionWriter {
         long _ = endCommand();
     }
 
-    private void writeTombstone(Key key, @Nullable StoredVersion old) {
-        write(
-                old == null ? null : head.read(key, Records.encode(old)),
-                KeyValue.tombstone(key, currentRevision));
+    private void writeTombstone(StoredVersion old) {
+        Key key = old.key();
+        write(head.read(key, Records.encode(old)), KeyValue.tombstone(key, currentRevision));
     }
 
     private void write(@Nullable EncodedVersion replaced, KeyValue version) {
@@ -162,8 +161,8 @@ final class RevisionWriter {
     }
 
     /** The current version of the key; null if it does not exist. */
-    @Nullable KeyVersion liveVersion(Key key) {
-        KeyVersion newest = versions.newest(key);
+    @Nullable StoredVersion liveVersion(Key key) {
+        StoredVersion newest = versions.newest(key);
         return newest == null || newest.isTombstone() ? null : newest;
     }
 

@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Reads versions from an engine, through the write buffer and the cache of newest versions. Any
@@ -129,9 +128,9 @@ public final class VersionReader {
         return record == null ? null : head.read(key, record);
     }
 
-    /** Returns what {@link #get} would for each of these ascending keys, and caches none. */
-    public List<@Nullable KeyVersions> getAll(List<Key> keys) {
-        List<@Nullable KeyVersions> found = new ArrayList<>(keys.size());
+    /** Returns the newest version of each of a lease's ascending keys, and caches none. */
+    public List<StoredVersion> newestOfLeased(List<Key> keys) {
+        List<StoredVersion> found = new ArrayList<>(keys.size());
         byte[] scratch = new byte[HEAD_BYTES_MAX];
         try (var heads = lookup(Table.KEYS, keys.size())) {
             for (Key key : keys) {
@@ -140,7 +139,10 @@ public final class VersionReader {
                 if (size != Lookup.ABSENT) {
                     head = records.version(key, Arrays.copyOf(scratch, size));
                 }
-                found.add(head == null ? null : new KeyVersions(this, head));
+                if (head == null) {
+                    throw missing("a key that is attached to a lease");
+                }
+                found.add(head);
             }
         }
         return found;
@@ -173,12 +175,6 @@ public final class VersionReader {
      */
     public Iterable<StoredVersion> live(KeyInterval interval, long revision, long wanted) {
         return () -> new IndexedKeys(storage, this, revision).live(interval, wanted);
-    }
-
-    /** Visits at least the keys that are live at the writer's revision, which may delete them. */
-    public void forEachLive(KeyInterval interval, long revision, Consumer<KeyVersions> action) {
-        live(interval, revision, Long.MAX_VALUE)
-                .forEach(head -> action.accept(new KeyVersions(this, head)));
     }
 
     /** Counts the keys that are live at {@code revision}. */

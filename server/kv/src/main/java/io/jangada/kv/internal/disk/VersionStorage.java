@@ -328,9 +328,6 @@ public final class VersionStorage {
      * @param discardedBytes what {@link #endRevision} gets if this is the revision's last change
      */
     public void append(@Nullable EncodedVersion replaced, KeyValue pair, long discardedBytes) {
-        if (replaced == null && pair.isTombstone()) {
-            throw corruption.missing("a key that is attached to a lease");
-        }
         if (pair.isTombstone() != (replaced == null || replaced.isTombstone())) {
             index.add(pair.key(), pair.isTombstone() ? -1 : 1, pair.modRevision());
         }

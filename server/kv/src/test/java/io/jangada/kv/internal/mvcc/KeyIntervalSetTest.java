@@ -1,4 +1,4 @@
-package io.jangada.kv.internal.command;
+package io.jangada.kv.internal.mvcc;
 
 import static io.jangada.kv.StoreFixtures.applyTxn;
 import static io.jangada.kv.StoreFixtures.put;
@@ -10,7 +10,6 @@ import io.jangada.kv.DeleteRange;
 import io.jangada.kv.Key;
 import io.jangada.kv.KeyRange;
 import io.jangada.kv.Result;
-import io.jangada.kv.internal.mvcc.KeyInterval;
 import io.jangada.kv.store.Store;
 
 import org.junit.jupiter.api.Test;
@@ -20,7 +19,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Tests that overlapping deletes in one command visit each key once. */
-final class DeletedRangesTest {
+final class KeyIntervalSetTest {
     private static final int KEYS = 20;
 
     private static Key key(int number) {
@@ -31,7 +30,7 @@ final class DeletedRangesTest {
     void returnsEachKeyOnlyForFirstDeleteThatCoversIt() {
         for (int seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
-            DeletedRanges ranges = new DeletedRanges();
+            KeyIntervalSet ranges = new KeyIntervalSet();
             boolean[] deleted = new boolean[KEYS];
             for (int i = 0; i < 12; i++) {
                 int start = random.nextInt(KEYS);
