@@ -17,6 +17,7 @@ import io.jangada.node.VersionSupport;
 import io.jangada.node.internal.member.Member;
 import io.jangada.node.internal.wire.EntryCodec;
 import io.jangada.node.internal.wire.NodeCommand;
+import io.jangada.node.runtime.Agent;
 import io.jangada.node.storage.Payload;
 import io.jangada.node.support.VirtualCluster;
 import io.jangada.node.support.VirtualCluster.VirtualMember;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Raising the cluster version, and the removed ids. */
 class ClusterVersionTest {
@@ -282,15 +284,23 @@ class ClusterVersionTest {
         awaitRaise();
         ServerId removed = cluster.follower().id;
         VirtualMember leader = caughtUpLeader();
+        Agent hintWriter = leader.member.catchUpWorker(() -> {});
+        cluster.until(() -> !hintWriter.doWork() && leader.member.hasCaughtUp());
         change(leader, cluster.members().without(removed));
         cluster.run(SECOND);
+        AtomicInteger fsyncs = new AtomicInteger();
+        leader.disk.onFsync = fsyncs::incrementAndGet;
+        hintWriter.doWork();
+        hintWriter.doWork();
+        assertThat(fsyncs).hasValue(1);
+        assertThat(leader.member.status().snapshotIndex()).isZero();
         cluster.partitioned.add(leader.id);
         VirtualMember alone = restart(number(leader), NEW);
         cluster.run(SECOND);
         assertThat(alone.member.isRemoved(removed)).isTrue();
     }
 
-    /** The member applies nothing, so it takes no snapshot. */
+    /** The member applies nothing, and writes no commit hint. */
     @Test
     void restartedMemberKnowsRemovalInItsLogWithoutLeader() {
         start(NEW, NEW, NEW);
