@@ -1,28 +1,90 @@
 package io.jangada.backup;
 
-import io.jangada.raft.Bytes;
+import io.jangada.member.backup.Sha256;
 
 import org.jspecify.annotations.Nullable;
 
-/** The bytes of a backup file of either format, cut into the messages of the Snapshot call. */
-public interface BackupStream {
-    /** The size of one message, as in etcd. */
-    int BLOB_BYTES = 32 << 10;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Iterator;
+import java.util.function.ToIntFunction;
+
+/** Cuts a backup file of either format into the Snapshot call's blobs, and appends its SHA-256. */
+public final class BackupStream {
+    /**
+     * The size of one message. With etcd's 32 KiB, a client spends most of its time on changing
+     * threads. Twice as much would be a humongous object for the garbage collector.
+     */
+    public static final int BLOB_BYTES = 256 << 10;
 
     /** The size of the SHA-256 that ends the file. */
-    int HASH_BYTES = 32;
+    public static final int HASH_BYTES = 32;
 
-    /** The number of bytes still to come, without the trailing SHA-256. */
-    long remainingBytes();
+    private final Iterator<ByteBuffer> contents;
+    private final ToIntFunction<ByteBuffer> recordBytes;
+    private final MessageDigest sha256 = Sha256.newDigest();
+    private ByteBuffer pending = ByteBuffer.allocate(0);
+    private long remainingBytes;
+    private boolean hashWritten;
+
+    /**
+     * @param contents buffers of any sizes, which add up to {@code bytes}
+     */
+    public BackupStream(Iterator<ByteBuffer> contents, long bytes) {
+        this(contents, bytes, ByteBuffer::capacity);
+    }
+
+    /**
+     * @param recordBytes gives the size of the record that is on the heap for a buffer
+     */
+    BackupStream(Iterator<ByteBuffer> contents, long bytes, ToIntFunction<ByteBuffer> recordBytes) {
+        this.recordBytes = recordBytes;
+        this.contents = contents;
+        this.remainingBytes = bytes;
+    }
 
     /** Returns the length of the record that the last blob has ended in, if it is on the heap. */
-    default int currentRecordBytes() {
-        return 0;
+    public int currentRecordBytes() {
+        return recordBytes.applyAsInt(pending);
+    }
+
+    /** The number of bytes still to come, without the trailing SHA-256. */
+    public long remainingBytes() {
+        return remainingBytes;
     }
 
     /**
      * Returns the next blob of at most {@link #BLOB_BYTES}. The last blob is the SHA-256 alone, and
      * null follows it.
      */
-    @Nullable Bytes next();
+    public byte @Nullable [] next() {
+        if (remainingBytes == 0) {
+            if (hasMore()) {
+                throw new IllegalStateException("the backup is longer than it was measured");
+            }
+            boolean last = !hashWritten;
+            hashWritten = true;
+            return last ? sha256.digest() : null;
+        }
+        byte[] blob = new byte[(int) Math.min(BLOB_BYTES, remainingBytes)];
+        int filled = 0;
+        while (filled < blob.length) {
+            if (!hasMore()) {
+                throw new IllegalStateException("the backup is shorter than it was measured");
+            }
+            int bytes = Math.min(blob.length - filled, pending.remaining());
+            pending.get(blob, filled, bytes);
+            filled += bytes;
+        }
+        remainingBytes -= blob.length;
+        sha256.update(blob);
+        return blob;
+    }
+
+    private boolean hasMore() {
+        while (!pending.hasRemaining() && contents.hasNext()) {
+            pending = contents.next();
+        }
+        return pending.hasRemaining();
+    }
 }

@@ -138,7 +138,7 @@ public record StoreBackupHeader(
     /** Returns the file for {@code snapshot}, which the caller closes. */
     public BackupStream stream(Image snapshot) {
         BackupWriter writer = new BackupWriter(this, snapshot);
-        return new HashingStream(writer, hashOffset(), _ -> writer.pieceBytes());
+        return new BackupStream(writer, hashOffset(), _ -> writer.pieceBytes());
     }
 
     @Override

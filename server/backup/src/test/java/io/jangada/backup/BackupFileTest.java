@@ -75,15 +75,15 @@ class BackupFileTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         assertThat(writer.remainingBytes()).isEqualTo(header.fileBytes() - 32);
         long left = writer.remainingBytes();
-        List<Bytes> blobs = new ArrayList<>();
-        for (Bytes blob = writer.next(); blob != null; blob = writer.next()) {
-            assertThat(blob.size()).isBetween(1, 32 << 10);
-            left = Math.max(0, left - blob.size());
+        List<byte[]> blobs = new ArrayList<>();
+        for (byte[] blob = writer.next(); blob != null; blob = writer.next()) {
+            assertThat(blob.length).isBetween(1, BackupStream.BLOB_BYTES);
+            left = Math.max(0, left - blob.length);
             assertThat(writer.remainingBytes()).isEqualTo(left);
-            out.writeBytes(blob.toArray());
+            out.writeBytes(blob);
             blobs.add(blob);
         }
-        assertThat(blobs.getLast().size()).isEqualTo(32);
+        assertThat(blobs.getLast()).hasSize(32);
         return out.toByteArray();
     }
 

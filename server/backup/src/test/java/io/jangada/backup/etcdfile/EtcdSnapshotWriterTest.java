@@ -3,7 +3,6 @@ package io.jangada.backup.etcdfile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.jangada.backup.BackupStream;
-import io.jangada.backup.HashingStream;
 import io.jangada.backup.bbolt.BboltReader;
 import io.jangada.backup.bbolt.BboltWriter;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
@@ -67,10 +66,10 @@ final class EtcdSnapshotWriterTest {
 
     private Path write(BboltWriter bbolt) throws IOException {
         Path file = Files.createTempFile(folder, "backup", ".db");
-        BackupStream stream = new HashingStream(bbolt.iterator(), bbolt.bytes());
+        BackupStream stream = new BackupStream(bbolt.iterator(), bbolt.bytes());
         try (OutputStream out = Files.newOutputStream(file)) {
-            for (Bytes blob = stream.next(); blob != null; blob = stream.next()) {
-                out.write(blob.toArray());
+            for (byte[] blob = stream.next(); blob != null; blob = stream.next()) {
+                out.write(blob);
             }
         }
         return file;

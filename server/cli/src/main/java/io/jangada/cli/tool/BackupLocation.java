@@ -16,7 +16,6 @@ import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.member.backup.BackupWriter;
-import io.jangada.raft.Bytes;
 import io.jangada.rocksdb.RocksDbDirectory;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ScratchDirectory;
@@ -176,8 +175,8 @@ final class BackupLocation implements AutoCloseable {
     }
 
     private static OutputStream copy(BackupStream blobs, OutputStream out) throws IOException {
-        for (Bytes blob = blobs.next(); blob != null; blob = blobs.next()) {
-            out.write(blob.toArray());
+        for (byte[] blob = blobs.next(); blob != null; blob = blobs.next()) {
+            out.write(blob);
         }
         return out;
     }

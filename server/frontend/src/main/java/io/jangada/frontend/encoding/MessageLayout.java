@@ -49,6 +49,12 @@ public final class MessageLayout implements MessagePart {
                 : add(new Written(field.sizeOfNumber(value), out -> out.writeNumber(field, value)));
     }
 
+    /** See {@link FieldWriter#writeBytes}. */
+    public MessageLayout addBytes(Field field, byte[] value) {
+        return add(
+                new Written(field.sizeOfBytes(value.length), out -> out.writeBytes(field, value)));
+    }
+
     /** See {@link FieldWriter#writeFields}. */
     public MessageLayout addFields(Message message) {
         return add(new Written(message.getSerializedSize(), out -> out.writeFields(message)));

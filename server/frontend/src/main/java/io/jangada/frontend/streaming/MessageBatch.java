@@ -1,15 +1,11 @@
 package io.jangada.frontend.streaming;
 
-import static io.jangada.frontend.encoding.MessageEncoder.GRPC_PREFIX_BYTES;
-
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -21,20 +17,6 @@ import java.util.List;
  * @param bytes the size of those messages, without their framing
  */
 public record MessageBatch(List<ByteString> parts, int encodedBytes, int messages, int bytes) {
-    /** Frames whole messages. */
-    public static MessageBatch of(List<? extends MessageLite> messages) {
-        List<ByteString> parts = new ArrayList<>();
-        int bytes = 0;
-        for (MessageLite message : messages) {
-            int size = message.getSerializedSize();
-            parts.add(ByteString.copyFrom(ByteBuffer.allocate(GRPC_PREFIX_BYTES).putInt(1, size)));
-            parts.add(message.toByteString());
-            bytes += size;
-        }
-        int count = messages.size();
-        return new MessageBatch(parts, bytes + GRPC_PREFIX_BYTES * count, count, bytes);
-    }
-
     /** Returns a copy that a socket can send as it is. The caller releases it. */
     public ByteBuf encode(ByteBufAllocator allocator) {
         ByteBuf copy = allocator.directBuffer(encodedBytes);

@@ -217,8 +217,8 @@ final class ReplicaBackupSource implements BackupSource {
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            for (Bytes blob = next(); blob != null; blob = next()) {
-                out.write(blob.toArray());
+            for (byte[] blob = next(); blob != null; blob = next()) {
+                out.write(blob);
             }
         }
 
@@ -228,7 +228,7 @@ final class ReplicaBackupSource implements BackupSource {
             return HashFile.hash(Objects.requireNonNull(taken).store(), this::requireOpen);
         }
 
-        private synchronized @Nullable Bytes next() {
+        private synchronized byte @Nullable [] next() {
             requireOpen();
             return Objects.requireNonNull(stream).next();
         }

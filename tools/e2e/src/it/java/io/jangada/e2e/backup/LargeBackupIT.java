@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 
 import io.jangada.api.mvccpb.KeyValue;
 import io.jangada.backup.BackupStream;
-import io.jangada.backup.HashingStream;
 import io.jangada.backup.bbolt.BboltWriter;
 import io.jangada.backup.bbolt.BboltWriter.Bucket;
 import io.jangada.backup.bbolt.BboltWriter.Entry;
@@ -21,7 +20,6 @@ import io.jangada.e2e.support.DiskTempDirFactory;
 import io.jangada.e2e.support.JangadaCommand;
 import io.jangada.e2e.support.TestProcess;
 import io.jangada.e2e.support.TestProcess.ExitResult;
-import io.jangada.raft.Bytes;
 import io.jangada.testing.FreePorts;
 
 import org.junit.jupiter.api.Tag;
@@ -96,11 +94,11 @@ final class LargeBackupIT {
             buckets.add(bucket(empty, List.of()));
         }
         BboltWriter database = new BboltWriter(buckets, () -> {});
-        BackupStream stream = new HashingStream(database.iterator(), database.bytes());
+        BackupStream stream = new BackupStream(database.iterator(), database.bytes());
         Path file = folder.resolve("source.db");
         try (OutputStream out = Files.newOutputStream(file)) {
-            for (Bytes blob = stream.next(); blob != null; blob = stream.next()) {
-                out.write(blob.toArray());
+            for (byte[] blob = stream.next(); blob != null; blob = stream.next()) {
+                out.write(blob);
             }
         }
         return file;

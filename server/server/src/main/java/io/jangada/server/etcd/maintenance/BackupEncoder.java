@@ -3,7 +3,6 @@ package io.jangada.server.etcd.maintenance;
 import io.grpc.Status;
 import io.jangada.backup.BackupFormat;
 import io.jangada.backup.BackupStream;
-import io.jangada.backup.HashingStream;
 import io.jangada.backup.StoreBackupHeader;
 import io.jangada.backup.bbolt.BboltWriter;
 import io.jangada.backup.etcdfile.EtcdSnapshotWriter;
@@ -69,7 +68,7 @@ public record BackupEncoder(
                 > stateBytesMax / 2) { // A snapshot is never twice as large as this file.
             measure(snapshot.reopenForMeasuring(), onProgress);
         }
-        return () -> new HashingStream(database.iterator(), database.bytes());
+        return () -> new BackupStream(database.iterator(), database.bytes());
     }
 
     private long measure(StoreImage measured, Runnable onProgress) {

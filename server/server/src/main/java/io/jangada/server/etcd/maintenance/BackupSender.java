@@ -4,7 +4,6 @@ import static java.util.Objects.requireNonNull;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import com.google.protobuf.UnsafeByteOperations;
 
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
@@ -13,13 +12,13 @@ import io.jangada.backup.BackupStream;
 import io.jangada.database.StoreImage;
 import io.jangada.frontend.call.CallContext;
 import io.jangada.frontend.call.ResponseStream;
+import io.jangada.frontend.encoding.Field;
+import io.jangada.frontend.encoding.MessageLayout;
 import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.HeapCost;
 import io.jangada.frontend.memory.MemoryKind;
 import io.jangada.frontend.memory.Reservation;
-import io.jangada.frontend.streaming.MessageBatch;
 import io.jangada.node.ImageOutcome;
-import io.jangada.raft.Bytes;
 import io.jangada.server.etcd.maintenance.BackupEncoder.EncodedBackup;
 import io.jangada.server.etcd.rpc.StoreReaders;
 import io.jangada.server.etcd.state.BackupDiskLimit;
@@ -31,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
@@ -61,9 +58,18 @@ final class BackupSender {
     /** The record that is being sent, and the next, which has shown that the page is full. */
     private static final int RECORDS_HELD = 2;
 
-    /** A chunk of the batch that is read ahead, and the encoding of one that is being sent. */
+    /** The chunk that is read ahead, and the encoding of the one that is being sent. */
     private static final int CHUNK_COST_BYTES =
             (1 + CallMemory.RESPONSE_COPIES) * BackupStream.BLOB_BYTES;
+
+    private static final Field REMAINING_BYTES =
+            new Field(
+                    SnapshotResponse.getDescriptor(),
+                    SnapshotResponse.REMAINING_BYTES_FIELD_NUMBER);
+    private static final Field BLOB =
+            new Field(SnapshotResponse.getDescriptor(), SnapshotResponse.BLOB_FIELD_NUMBER);
+    private static final SnapshotResponse VERSION =
+            SnapshotResponse.newBuilder().setVersion(ReportedVersions.STORAGE).build();
 
     private final Consumer<Consumer<ImageOutcome>> snapshots;
     private final BackupEncoder encoder;
@@ -79,14 +85,11 @@ final class BackupSender {
      * @param backupsMax the most concurrent backups
      * @param stallCheckInterval the interval at which a client's progress is checked
      * @param chunksPerIntervalMin the fewest chunks that a client must read per interval
-     * @param batchChunks the chunks that are read while the previous ones are on their way, and
-     *     then sent together
      */
     record BackupLimits(
             IntSupplier backupsMax,
             Duration stallCheckInterval,
             int chunksPerIntervalMin,
-            int batchChunks,
             BackupDiskLimit disk) {
         /**
          * Two backups, or one of a store with oversized keys, each read at a MiB a minute or more.
@@ -95,8 +98,7 @@ final class BackupSender {
             return new BackupLimits(
                     () -> oversizedKeys.getAsBoolean() ? 1 : 2,
                     Duration.ofSeconds(60),
-                    32,
-                    8,
+                    (1 << 20) / BackupStream.BLOB_BYTES,
                     disk);
         }
     }
@@ -205,47 +207,31 @@ final class BackupSender {
                                     this::checkForStall, millis, millis, TimeUnit.MILLISECONDS);
             try {
                 long bytes = 0;
-                List<SnapshotResponse> batch;
-                do {
-                    batch = read(() -> readBatch(file));
-                    for (check.run(); !batch.isEmpty() && !out.isReady(); check.run()) {
+                for (byte[] blob = read(file::next); blob != null; blob = read(file::next)) {
+                    records.forceResize(
+                            CHUNK_COST_BYTES
+                                    + RECORDS_HELD * HeapCost.ofArray(file.currentRecordBytes()));
+                    for (check.run(); !out.isReady(); check.run()) {
                         boolean _ =
                                 Uninterruptibles.tryAcquireUninterruptibly(wakes, CHECK_INTERVAL);
                     }
                     wakes.drainPermits();
-                    sentChunks.addAndGet(batch.size());
-                    if (batch.size() > 1 && !call.isJson()) {
-                        out.onNext(MessageBatch.of(batch));
-                    } else {
-                        batch.forEach(out::onNext);
-                    }
-                    bytes += batch.stream().mapToLong(each -> each.getBlob().size()).sum();
-                } while (batch.size() == limits.batchChunks);
+                    sentChunks.incrementAndGet();
+                    out.onNext(
+                            new MessageLayout()
+                                    .addNumber(REMAINING_BYTES, file.remainingBytes())
+                                    .addBytes(BLOB, blob)
+                                    .addFields(VERSION));
+                    bytes += blob.length;
+                }
                 return bytes;
             } finally {
                 stallChecks.cancel(false);
             }
         }
 
-        private <T> T read(Supplier<T> work) {
+        private <T extends @Nullable Object> T read(Supplier<T> work) {
             return CompletableFuture.supplyAsync(work, call.blockingExecutor()).join();
-        }
-
-        private List<SnapshotResponse> readBatch(BackupStream file) {
-            List<SnapshotResponse> batch = new ArrayList<>();
-            Bytes chunk;
-            while (batch.size() < limits.batchChunks && (chunk = file.next()) != null) {
-                records.forceResize(
-                        (long) CHUNK_COST_BYTES * limits.batchChunks
-                                + RECORDS_HELD * HeapCost.ofArray(file.currentRecordBytes()));
-                batch.add(
-                        SnapshotResponse.newBuilder()
-                                .setRemainingBytes(file.remainingBytes())
-                                .setBlob(UnsafeByteOperations.unsafeWrap(chunk.buffer()))
-                                .setVersion(ReportedVersions.STORAGE)
-                                .build());
-            }
-            return batch;
         }
 
         private void checkForStall() {

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import com.google.protobuf.ByteString;
-
 import io.grpc.Status;
 import io.jangada.api.etcdserverpb.SnapshotResponse;
 import io.jangada.backup.BackupFormat;
@@ -13,7 +11,8 @@ import io.jangada.database.Commands;
 import io.jangada.database.DurableDatabase;
 import io.jangada.database.StoreImage;
 import io.jangada.frontend.call.ResponseStream;
-import io.jangada.frontend.streaming.MessageBatch;
+import io.jangada.frontend.encoding.MessageEncoder;
+import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.kv.Command;
 import io.jangada.kv.Compact;
 import io.jangada.kv.Key;
@@ -38,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,11 +62,10 @@ class BackupSenderTest {
 
     private final AtomicLong freeBytes = new AtomicLong();
     private long smallStoreBytes = Long.MAX_VALUE;
-    private int batchChunks = 1;
 
     @BeforeEach
     void fill() {
-        for (int i = 0; i < 20; i++) {
+        for (int i = 0; i < 60; i++) {
             apply(Put.of(Key.of("k" + i), Value.of("v".repeat(100_000))));
         }
     }
@@ -82,7 +79,7 @@ class BackupSenderTest {
         while (database.maintain()) {}
     }
 
-    /** Replaces all two megabytes of the store. */
+    /** Replaces all six megabytes of the store. */
     private void overwriteAndCompact() {
         fill();
         apply(new Compact(database.store().revision()));
@@ -120,15 +117,13 @@ class BackupSenderTest {
         return new BackupSender(
                 snapshots,
                 new BackupEncoder(7, 1, () -> false, Long.MAX_VALUE),
-                new BackupSender.BackupLimits(
-                        () -> backupsMax, stallCheckInterval, 2, batchChunks, disk),
+                new BackupSender.BackupLimits(() -> backupsMax, stallCheckInterval, 2, disk),
                 event -> event);
     }
 
     /** Reads only as many responses as the test allows. */
     private static final class FakeClient implements ResponseStream<Object> {
         private final List<SnapshotResponse> responses = new CopyOnWriteArrayList<>();
-        private final AtomicInteger writes = new AtomicInteger();
         private volatile int allowed;
         private volatile int received;
         private volatile boolean cancelled;
@@ -156,18 +151,8 @@ class BackupSenderTest {
 
         @Override
         public void onNext(Object message) {
-            writes.incrementAndGet();
-            if (!(message instanceof MessageBatch batch)) {
-                receive((SnapshotResponse) message);
-                return;
-            }
-            ByteBuffer frames = ByteString.copyFrom(batch.parts()).asReadOnlyByteBuffer();
-            assertThat(frames.remaining()).isEqualTo(batch.encodedBytes());
-            while (frames.hasRemaining()) {
-                assertThat(frames.get()).isZero();
-                ByteString next = ByteString.copyFrom(frames, frames.getInt());
-                receive(assertDoesNotThrow(() -> SnapshotResponse.parseFrom(next)));
-            }
+            byte[] encoded = MessageEncoder.toProtobuf((MessagePart) message);
+            receive(assertDoesNotThrow(() -> SnapshotResponse.parseFrom(encoded)));
         }
 
         private void receive(SnapshotResponse response) {
@@ -238,23 +223,7 @@ class BackupSenderTest {
         client.cancel();
     }
 
-    @Test
-    void sendsWholeBatchesOfTheSameChunks() {
-        FakeClient single = send(backups(LONG), 1_000);
-        assertThat(single.awaitStatus()).isEqualTo(Status.OK);
-        batchChunks = 8;
-
-        FakeClient client = send(backups(LONG), 1);
-
-        Await.until(() -> client.received == 8);
-        assertThat(client.writes).hasValue(1);
-        client.allow(1_000);
-        assertThat(client.awaitStatus()).isEqualTo(Status.OK);
-        assertThat(client.responses.equals(single.responses)).isTrue();
-        assertThat(openSnapshots).hasValue(0);
-    }
-
-    /** The store has two megabytes, but only the chunks that the client can take are produced. */
+    /** The store has six megabytes, but only the chunks that the client can take are produced. */
     @Test
     void producesChunksOnlyWhileClientIsReady() {
         FakeClient client = send(backups(LONG), 3);
@@ -455,7 +424,7 @@ class BackupSenderTest {
                 executor,
                 client,
                 hash -> {
-                    client.onNext(
+                    client.receive(
                             SnapshotResponse.newBuilder()
                                     .setRemainingBytes(hash.getHash())
                                     .build());

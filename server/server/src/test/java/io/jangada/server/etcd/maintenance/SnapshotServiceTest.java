@@ -98,7 +98,7 @@ final class SnapshotServiceTest {
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
         long left = length - 32;
         for (SnapshotResponse response : responses.subList(0, responses.size() - 1)) {
-            assertThat(response.getBlob().size()).isBetween(1, 32 << 10);
+            assertThat(response.getBlob().size()).isBetween(1, 256 << 10);
             left -= response.getBlob().size();
             assertThat(response.getRemainingBytes()).isEqualTo(left);
             assertThat(response.getVersion()).isEqualTo("3.6.0");
