@@ -142,6 +142,8 @@ final class RocksDbOptions implements AutoCloseable {
             // Files overlap, and a lookup finds its value, so the last level needs no filter.
             format.setFilterPolicy(own(new BloomFilter(10))).setPartitionFilters(true);
             options.setOptimizeFiltersForHits(true);
+            // Most lookups miss the write buffer. The filter has 10 bits for the smallest value.
+            options.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(0.0025);
         }
         return options.setTableFormatConfig(format);
     }
