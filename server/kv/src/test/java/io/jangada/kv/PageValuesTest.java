@@ -15,7 +15,7 @@ import java.util.List;
 /** The values of a page are fetched together. */
 final class PageValuesTest {
     private static final Range ALL = Range.of(KeyRange.prefix(Key.of("k")));
-    private static final int PAIR_BYTES = 256 + 4 + 900;
+    private static final int KEY_BYTES = 256 + 4;
 
     private final ObservedEngine engine = new ObservedEngine();
     private Store store = Store.open(engine, 16 << 20);
@@ -55,13 +55,13 @@ final class PageValuesTest {
                         .streamAbove(256 << 10);
         try (StoredPairs pairs =
                 (StoredPairs) ((Result.RangeResult) store.range(ALL, budget)).kvs()) {
-            List<KeyValue> batch = pairs.read(7, 11 * PAIR_BYTES - 1);
+            List<KeyValue> batch = pairs.read(7, 11 * KEY_BYTES - 1).loadAll();
 
             assertThat(lookups()).hasSize(10).containsOnly("get ORDERED_VALUES");
             assertThat(engine.batches).isOne();
             assertThat(batch).isEqualTo(pairs.subList(7, 17));
-            assertThat(pairs.read(3, 0)).containsExactly(pairs.get(3));
-            assertThat(pairs.read(498, Long.MAX_VALUE)).hasSize(2);
+            assertThat(pairs.read(3, 0).loadAll()).containsExactly(pairs.get(3));
+            assertThat(pairs.read(498, Long.MAX_VALUE).loadAll()).hasSize(2);
             assertThat(pairs.heapBytes()).isLessThan(500L * 100);
         }
     }
@@ -74,7 +74,7 @@ final class PageValuesTest {
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
             assertThat(pairs.heapBytes()).isLessThan(500L * 2);
             assertThat(pairs.scanBytes()).isPositive();
-            assertThat(pairs.read(0, Long.MAX_VALUE)).isEqualTo(expected);
+            assertThat(pairs.read(0, Long.MAX_VALUE).loadAll()).isEqualTo(expected);
         }
     }
 
@@ -91,7 +91,7 @@ final class PageValuesTest {
         engine.calls.clear();
 
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
-            assertThat(pairs.read(0, Long.MAX_VALUE)).isEqualTo(expected);
+            assertThat(pairs.read(0, Long.MAX_VALUE).loadAll()).isEqualTo(expected);
             assertThat(engine.calls).containsOnly("get ORDERED_VALUES");
         }
     }
@@ -106,7 +106,7 @@ final class PageValuesTest {
         engine.calls.clear();
 
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
-            assertThat(pairs.read(0, Long.MAX_VALUE)).isEqualTo(expected);
+            assertThat(pairs.read(0, Long.MAX_VALUE).loadAll()).isEqualTo(expected);
             assertThat(engine.calls).hasSize(400).containsOnly("get ORDERED_VALUES");
         }
     }
@@ -122,7 +122,7 @@ final class PageValuesTest {
 
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
             assertThat(pairs.scanBytes()).isZero();
-            assertThat(pairs.read(0, Long.MAX_VALUE))
+            assertThat(pairs.read(0, Long.MAX_VALUE).loadAll())
                     .isEqualTo(StoreFixtures.read(store, few).kvs());
         }
     }
@@ -137,9 +137,11 @@ final class PageValuesTest {
         engine.calls.clear();
 
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
-            assertThat(pairs.read(7, 200L * PAIR_BYTES)).isEqualTo(expected.subList(7, 207));
+            assertThat(pairs.read(7, 200L * KEY_BYTES).loadAll())
+                    .isEqualTo(expected.subList(7, 207));
             assertThat(lookups()).containsOnly("get ORDERED_VALUES");
-            assertThat(pairs.read(400, Long.MAX_VALUE)).isEqualTo(expected.subList(400, 500));
+            assertThat(pairs.read(400, Long.MAX_VALUE).loadAll())
+                    .isEqualTo(expected.subList(400, 500));
         }
     }
 }

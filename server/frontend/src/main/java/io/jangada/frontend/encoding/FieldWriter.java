@@ -12,7 +12,12 @@ public abstract sealed class FieldWriter permits ProtobufFieldWriter, JsonFieldW
     /** Writes a singular field of the type int64, uint64, bool or enum. */
     public abstract void writeNumber(Field field, long value);
 
-    public abstract void writeBytes(Field field, byte[] value);
+    public final void writeBytes(Field field, byte[] value) {
+        writeBytes(field, value, value.length);
+    }
+
+    /** Writes a value that is the first {@code length} bytes of {@code array}. */
+    public abstract void writeBytes(Field field, byte[] array, int length);
 
     /** Writes the fields that are set in {@code message}, which should be short. */
     public abstract void writeFields(Message message);

@@ -46,11 +46,11 @@ public final class JsonFieldWriter extends FieldWriter {
     }
 
     @Override
-    public void writeBytes(Field field, byte[] value) {
-        if (!field.omits(value.length)) {
+    public void writeBytes(Field field, byte[] array, int length) {
+        if (!field.omits(length)) {
             beginValue(field);
             out.put('"');
-            out.putBase64(value);
+            out.putBase64(array, length);
             out.put('"');
         }
     }

@@ -143,7 +143,7 @@ public final class MessageEncoder {
             MessagePart part = part();
             current =
                     part instanceof MessageLayout.Elements elements
-                            ? elements.load().apply(elementIndex)
+                            ? elements.loader().load(elementIndex)
                             : part;
         }
         int start = target.position();
@@ -171,8 +171,18 @@ public final class MessageEncoder {
         elementIndex++;
         if (!(part() instanceof MessageLayout.Elements elements)
                 || elementIndex == elements.count()) {
+            pause();
             elementIndex = 0;
             partIndex++;
+        }
+    }
+
+    /**
+     * Call this after {@link #fill}, also after a failure, unless the next fill follows at once.
+     */
+    public void pause() {
+        if (part() instanceof MessageLayout.Elements elements) {
+            elements.loader().pause();
         }
     }
 

@@ -5,7 +5,6 @@ import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntFunction;
 
 /**
  * Describes a protobuf message as a sequence of parts, in the order of their field numbers. Its
@@ -13,13 +12,29 @@ import java.util.function.IntFunction;
  * read-only afterwards.
  */
 public final class MessageLayout implements MessagePart {
+    /** Loads the elements of a repeated field. */
+    public interface ElementLoader {
+        /**
+         * Returns an element, which is valid until the next call. It is called for each index in
+         * ascending order, by one thread at a time, and may wait for the disk. An index is repeated
+         * only after {@link MessageEncoder#unload}.
+         */
+        MessagePart load(int index);
+
+        /** Releases what only saves time. A thread calls this after its loads, before it waits. */
+        default void pause() {}
+    }
+
     /** Parts that are loaded one by one. */
-    record Elements(int count, IntFunction<? extends MessagePart> load, long bytes)
-            implements MessagePart {
+    record Elements(int count, ElementLoader loader, long bytes) implements MessagePart {
         @Override
         public void writeTo(FieldWriter out) {
-            for (int i = 0; i < count; i++) {
-                load.apply(i).writeTo(out);
+            try {
+                for (int i = 0; i < count; i++) {
+                    loader.load(i).writeTo(out);
+                }
+            } finally {
+                loader.pause();
             }
         }
     }
@@ -75,29 +90,27 @@ public final class MessageLayout implements MessagePart {
     }
 
     /** Adds {@code count} elements that are cheap to load, and loads each once to measure it. */
-    public MessageLayout addElements(int count, IntFunction<? extends MessagePart> load) {
+    public MessageLayout addElements(int count, ElementLoader loader) {
         long totalBytes = 0;
         long largestBytes = 0;
         for (int i = 0; i < count; i++) {
-            long size = load.apply(i).bytes();
+            long size = loader.load(i).bytes();
             totalBytes += size;
             largestBytes = Math.max(largestBytes, size);
         }
-        return addMeasured(count, load, totalBytes, Math.toIntExact(largestBytes));
+        return addMeasured(count, loader, totalBytes, Math.toIntExact(largestBytes));
     }
 
     /**
      * Adds {@code count} elements that the caller has measured.
      *
-     * @param load is called for each index in ascending order, by one thread at a time, and may
-     *     wait for the disk; an index is repeated only after {@link MessageEncoder#unload}
      * @param totalBytes the sum of their {@link MessagePart#bytes}
      * @param largestBytes about the size of the largest
      */
     public MessageLayout addMeasured(
-            int count, IntFunction<? extends MessagePart> load, long totalBytes, int largestBytes) {
+            int count, ElementLoader loader, long totalBytes, int largestBytes) {
         elementBytesMax = Math.max(elementBytesMax, largestBytes);
-        return count == 0 ? this : add(new Elements(count, load, totalBytes));
+        return count == 0 ? this : add(new Elements(count, loader, totalBytes));
     }
 
     /** Returns the size in protobuf's encoding, which may exceed what protobuf can parse. */

@@ -46,22 +46,26 @@ final class OutputWindow {
     }
 
     void put(byte[] bytes) {
-        int skipped = (int) Math.min(skipBytes, bytes.length);
-        int copied = Math.min(bytes.length - skipped, buffer.remaining());
+        put(bytes, bytes.length);
+    }
+
+    void put(byte[] bytes, int size) {
+        int skipped = (int) Math.min(skipBytes, size);
+        int copied = Math.min(size - skipped, buffer.remaining());
         if (copied > 0) {
             buffer.put(bytes, skipped, copied);
         }
         skipBytes -= skipped;
-        excessBytes += bytes.length - skipped - copied;
+        excessBytes += size - skipped - copied;
     }
 
-    void putBase64(byte[] bytes) {
-        int groups = Math.ceilDiv(bytes.length, GROUP_BYTES);
+    void putBase64(byte[] bytes, int size) {
+        int groups = Math.ceilDiv(size, GROUP_BYTES);
         int next = (int) Math.min(skipBytes / GROUP_CHARACTERS, groups);
         skipBytes -= (long) GROUP_CHARACTERS * next;
         while (next < groups && buffer.hasRemaining()) {
             int from = GROUP_BYTES * next;
-            int length = Math.min(GROUP_BYTES * GROUPS_MAX, bytes.length - from);
+            int length = Math.min(GROUP_BYTES * GROUPS_MAX, size - from);
             put(Base64.getEncoder().encode(ByteBuffer.wrap(bytes, from, length)).array());
             next = Math.min(groups, next + GROUPS_MAX);
         }

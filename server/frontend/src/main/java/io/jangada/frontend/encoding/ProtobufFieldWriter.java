@@ -14,10 +14,10 @@ final class ProtobufFieldWriter extends FieldWriter {
     }
 
     @Override
-    public void writeBytes(Field field, byte[] value) {
-        if (!field.omits(value.length)) {
-            beginMessage(field, value.length);
-            out.put(value);
+    public void writeBytes(Field field, byte[] array, int length) {
+        if (!field.omits(length)) {
+            beginMessage(field, length);
+            out.put(array, length);
         }
     }
 

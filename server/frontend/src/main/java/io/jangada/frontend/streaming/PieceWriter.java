@@ -157,6 +157,8 @@ public final class PieceWriter {
                 return null;
             } catch (RuntimeException | OutOfMemoryError fault) {
                 return message.statusOfFault.apply(fault);
+            } finally {
+                encoder.pause();
             }
         }
     }

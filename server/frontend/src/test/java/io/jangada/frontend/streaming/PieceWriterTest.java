@@ -59,6 +59,7 @@ final class PieceWriterTest {
     private final MessageLayout layout = new MessageLayout();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
     private long sentBytes;
+    private boolean loaderIsPaused = true;
 
     @Test
     void encodesAWindowAheadAndPaysForIt() {
@@ -158,7 +159,20 @@ final class PieceWriterTest {
     }
 
     private StreamedMessage message(IntFunction<MessagePart> load) {
-        layout.addMeasured(ELEMENTS, load, ELEMENTS * ELEMENT.bytes(), ELEMENT.length);
+        var loader =
+                new MessageLayout.ElementLoader() {
+                    @Override
+                    public MessagePart load(int index) {
+                        loaderIsPaused = false;
+                        return load.apply(index);
+                    }
+
+                    @Override
+                    public void pause() {
+                        loaderIsPaused = true;
+                    }
+                };
+        layout.addMeasured(ELEMENTS, loader, ELEMENTS * ELEMENT.bytes(), ELEMENT.length);
         return new StreamedMessage(
                 layout, tasks::add, Status::fromThrowable, () -> released.complete(true));
     }
@@ -185,6 +199,7 @@ final class PieceWriterTest {
         do {
             for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
                 task.run();
+                assertThat(loaderIsPaused).as("a loader is paused between two tasks").isTrue();
             }
             channel.runPendingTasks();
         } while (!tasks.isEmpty());

@@ -3,7 +3,6 @@ package io.jangada.kv.internal.disk;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
-import io.jangada.kv.internal.record.StoredVersion;
 
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +18,8 @@ import java.util.function.Supplier;
  */
 public final class BatchLoader {
 
-    private static final int SCRATCH_BYTES = 16 << 10;
+    /** A batch whose values are not kept is longer, since each batch pays for its own seeks. */
+    private static final int PASSING_VALUE_DIVISOR = 8;
 
     private final VersionReader reader;
     private final Supplier<@Nullable KeyVersion> versions;
@@ -40,7 +40,7 @@ public final class BatchLoader {
     public @Nullable KeyValue next() {
         if (loaded.isEmpty()) {
             if (batch.isEmpty()) {
-                takeBatch();
+                boolean _ = takeBatch(1);
             }
             loaded.addAll(reader.loadAll(batch, false));
             batch.clear();
@@ -53,25 +53,30 @@ public final class BatchLoader {
      * must not wait, and must neither keep nor modify the array.
      */
     public void forEach(BiConsumer<KeyVersion, byte[]> visitor) {
-        byte[] scratch = new byte[SCRATCH_BYTES];
-        for (takeBatch(); !batch.isEmpty(); takeBatch()) {
-            try (ValueScan values = reader.scanValues(batch)) {
-                for (KeyVersion version : batch) {
-                    visitor.accept(version, values.read((StoredVersion) version, scratch));
+        byte[] scratch = new byte[ValueScan.SCRATCH_BYTES];
+        while (takeBatch(PASSING_VALUE_DIVISOR)) {
+            try (ValueScan values = reader.scanValues(batch, false)) {
+                for (int i = 0; i < batch.size(); i++) {
+                    visitor.accept(batch.get(i), values.read(i, scratch));
                 }
             }
             batch.clear();
         }
     }
 
-    private void takeBatch() {
+    /** Returns false if no version is left. */
+    private boolean takeBatch(int valueDivisor) {
         for (long room = reader.memory().readAheadBytes(); room >= 0; ) {
             KeyVersion version = versions.get();
             if (version == null) {
-                return;
+                break;
             }
             batch.add(version);
-            room -= SizeAccounting.cost(version);
+            room -=
+                    SizeAccounting.OVERHEAD
+                            + version.key().size()
+                            + version.valueSize() / valueDivisor;
         }
+        return !batch.isEmpty();
     }
 }

@@ -61,7 +61,7 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
      */
     public static long bytesOf(Result result) {
         return switch (result) {
-            case Result.PutResult put -> put.prev() == null ? 0 : bytesOf(put.prev());
+            case Result.PutResult put -> put.prev() == null ? 0 : SizeAccounting.cost(put.prev());
             case Result.DeleteResult delete -> bytesOf(delete.prevs());
             case Result.RangeResult range -> bytesOf(range.kvs());
             case Result.TxnResult txn -> {
@@ -81,7 +81,7 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
         }
         long sum = 0;
         for (KeyValue pair : pairs) {
-            sum += bytesOf(pair);
+            sum += SizeAccounting.cost(pair);
         }
         return sum;
     }
@@ -89,10 +89,6 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
     /** Returns the size of the keys and the values alone. It reads nothing from disk. */
     public static long payloadBytesOf(List<KeyValue> pairs) {
         return bytesOf(pairs) - SizeAccounting.OVERHEAD * pairs.size();
-    }
-
-    private static long bytesOf(KeyValue pair) {
-        return SizeAccounting.cost(pair.key(), pair.value());
     }
 
     /**
@@ -129,14 +125,15 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
      */
     @Override
     public KeyValue get(int index) {
-        return read(index, 0).getFirst();
+        return read(index, 0).loadAll().getFirst();
     }
 
     /**
-     * Reads the pair at {@code from} and as many after it as fit into {@code bytesMax} in all, as
-     * {@link #bytes} counts them. It is faster than {@link #get} for each, and throws as that does.
+     * Reads the key at {@code from}, and as many after it as fit into {@code bytesMax}, as {@link
+     * #bytes} counts them. A value that fits {@link ValueScan#SCRATCH_BYTES} takes none of that.
+     * The scan reads the values while this list is open, and throws as {@link #get} does.
      */
-    public List<KeyValue> read(int from, long bytesMax) {
+    public ValueScan read(int from, long bytesMax) {
         pin.requireOpen();
         List<StoredVersion> batch = new ArrayList<>();
         long room = bytesMax;
@@ -147,11 +144,12 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
             }
             batch.add(versions.version(index));
         }
-        return reader.loadAll(batch, keysOnly);
+        return reader.scanValues(batch, keysOnly);
     }
 
     private long cost(Numbers pair) {
-        return SizeAccounting.OVERHEAD + pair.keySize() + (keysOnly ? 0 : pair.valueSize());
+        boolean ownsArray = !keysOnly && pair.valueSize() > ValueScan.SCRATCH_BYTES;
+        return SizeAccounting.OVERHEAD + pair.keySize() + (ownsArray ? pair.valueSize() : 0);
     }
 
     @Override

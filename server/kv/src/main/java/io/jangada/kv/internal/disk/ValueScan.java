@@ -1,5 +1,6 @@
 package io.jangada.kv.internal.disk;
 
+import io.jangada.kv.KeyValue;
 import io.jangada.kv.KeyVersion;
 import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineReader;
@@ -14,17 +15,24 @@ import java.util.List;
 
 /**
  * Reads the values for one batch of a list, a hash or a snapshot, in the order of the batch. Where
- * the records lie in that order too, it walks them with one iterator. It adds nothing to the cache.
- * Its thread must have pinned the versions, and must close it before it waits.
+ * the records lie in that order too, it walks them with one iterator. It caches only a value that
+ * it reads alone. Used by one thread at a time, which must have pinned the versions, and must close
+ * the scan before it waits. A read after that opens it again.
  */
-final class ValueScan implements AutoCloseable {
+public final class ValueScan implements AutoCloseable {
+
+    /** The size of a scratch array that takes most values, and stays in the CPU's cache. */
+    public static final int SCRATCH_BYTES = 16 << 10;
+
+    private static final byte[] NO_BYTES = {};
 
     /** After so many misses the iterator passes the cached values too, for less than a probe. */
     private static final int CACHE_MISSES_MAX = 8;
 
     private final VersionReader reader;
     private final HeadCache cache;
-    private final int size;
+    private final List<? extends KeyVersion> batch;
+    private final boolean keysOnly;
     private final boolean keysAscend;
     private final boolean idsAreAdjacent;
 
@@ -34,13 +42,18 @@ final class ValueScan implements AutoCloseable {
     private EngineReader.@Nullable Lookup byId;
     private int cacheMisses;
 
-    ValueScan(VersionReader reader, HeadCache cache, List<? extends KeyVersion> batch) {
+    ValueScan(
+            VersionReader reader,
+            HeadCache cache,
+            List<? extends KeyVersion> batch,
+            boolean keysOnly) {
         this.reader = reader;
         this.cache = cache;
-        size = batch.size();
-        boolean keys = true;
-        boolean ids = true;
-        for (int i = 1; i < size && (keys || ids); i++) {
+        this.batch = batch;
+        this.keysOnly = keysOnly;
+        boolean keys = !keysOnly;
+        boolean ids = !keysOnly;
+        for (int i = 1; i < batch.size() && (keys || ids); i++) {
             StoredVersion last = (StoredVersion) batch.get(i - 1);
             StoredVersion next = (StoredVersion) batch.get(i);
             keys = keys && last.key().compareTo(next.key()) <= 0;
@@ -50,12 +63,45 @@ final class ValueScan implements AutoCloseable {
         idsAreAdjacent = ids;
     }
 
+    public int size() {
+        return batch.size();
+    }
+
+    public KeyVersion version(int index) {
+        return batch.get(index);
+    }
+
+    /** The size of a version's value; 0 if only keys are wanted. */
+    public int valueSize(int index) {
+        return keysOnly ? 0 : batch.get(index).valueSize();
+    }
+
+    /** Returns all pairs, each with a value of its own, and closes the scan. */
+    public List<KeyValue> loadAll() {
+        KeyValue[] pairs = new KeyValue[batch.size()];
+        try {
+            for (int i = 0; i < pairs.length; i++) {
+                pairs[i] = KeyVersion.withValue(batch.get(i), Value.wrap(read(i, NO_BYTES)));
+            }
+        } finally {
+            close();
+        }
+        return List.of(pairs);
+    }
+
     /**
      * Returns an array that begins with the value, and that the caller must not modify.
      *
      * @param scratch is filled and returned if the value is not on the heap, and fits
      */
-    byte[] read(StoredVersion version, byte[] scratch) {
+    public byte[] read(int index, byte[] scratch) {
+        if (keysOnly) {
+            return NO_BYTES;
+        }
+        StoredVersion version = (StoredVersion) batch.get(index);
+        if (batch.size() == 1) {
+            return reader.load(version).value().array(); // A get caches its value.
+        }
         boolean ordered = ValueRecords.isOrdered(version.valueSize());
         Value known = version.value();
         // The iterator would also have to pass the older versions of a key.
@@ -85,16 +131,18 @@ final class ValueScan implements AutoCloseable {
     }
 
     private EngineReader.Lookup open(Table table, boolean adjacent) {
-        return reader.lookup(table, adjacent ? size : 0);
+        return reader.lookup(table, adjacent ? batch.size() : 0);
     }
 
     @Override
     public void close() {
         if (byKey != null) {
             byKey.close();
+            byKey = null;
         }
         if (byId != null) {
             byId.close();
+            byId = null;
         }
     }
 }

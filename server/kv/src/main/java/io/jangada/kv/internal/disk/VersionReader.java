@@ -36,7 +36,6 @@ import java.util.List;
 public final class VersionReader {
 
     private static final int HEAD_BYTES_MAX = 255;
-    private static final byte[] NO_SCRATCH = {};
 
     private final VersionStorage storage;
     private final EngineReader engine;
@@ -79,8 +78,8 @@ public final class VersionReader {
         return engine.lookup(table, adjacentKeys);
     }
 
-    ValueScan scanValues(List<? extends KeyVersion> batch) {
-        return new ValueScan(this, cache, batch);
+    ValueScan scanValues(List<? extends KeyVersion> batch, boolean keysOnly) {
+        return new ValueScan(this, cache, batch, keysOnly);
     }
 
     /** Returns the exception for a record that must exist. */
@@ -224,21 +223,7 @@ public final class VersionReader {
 
     /** Returns the pairs of {@code versions}. Their values are fetched together. */
     public List<KeyValue> loadAll(List<? extends KeyVersion> versions, boolean keysOnly) {
-        if (!keysOnly && versions.size() == 1) {
-            return List.of(load(versions.getFirst())); // A stream would cost a get 170 bytes.
-        }
-        KeyValue[] pairs = new KeyValue[versions.size()];
-        try (ValueScan values = scanValues(keysOnly ? List.of() : versions)) {
-            for (int i = 0; i < pairs.length; i++) {
-                KeyVersion version = versions.get(i);
-                Value value =
-                        keysOnly
-                                ? Value.EMPTY
-                                : Value.wrap(values.read((StoredVersion) version, NO_SCRATCH));
-                pairs[i] = KeyVersion.withValue(version, value);
-            }
-        }
-        return List.of(pairs);
+        return scanValues(versions, keysOnly).loadAll();
     }
 
     /**

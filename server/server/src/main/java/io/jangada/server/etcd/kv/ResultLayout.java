@@ -13,6 +13,7 @@ import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.kv.KeyValue;
 import io.jangada.kv.Result;
 import io.jangada.kv.internal.disk.StoredPairs;
+import io.jangada.kv.internal.disk.ValueScan;
 import io.jangada.server.etcd.rpc.HeaderField;
 import io.jangada.server.etcd.rpc.PairField;
 
@@ -22,7 +23,7 @@ import java.util.List;
 
 /** Describes the response to a result without loading its values. */
 public final class ResultLayout {
-    /** The stored pairs that a response loads at once, unless one is larger. */
+    /** What a response holds of its stored pairs at once, unless one is larger. */
     static final int READ_AHEAD_BYTES = 64 << 10;
 
     private static final Field KVS =
@@ -125,7 +126,7 @@ public final class ResultLayout {
         if (pairs instanceof StoredPairs stored) {
             layout.addMeasured(
                     stored.size(),
-                    new ReadAheadPairs(field, stored)::load,
+                    new ReadAheadPairs(field, stored),
                     stored.encodedBytes(),
                     stored.largestEncodedBytes());
         } else {
@@ -154,13 +155,14 @@ public final class ResultLayout {
     }
 
     /**
-     * Loads stored pairs in batches. A pair that is loaded again comes from its batch, because a
-     * list that scans may have passed it.
+     * Loads the keys of stored pairs in batches, and each value into the same array. A pair that is
+     * loaded again comes from its batch, because a list that scans may have passed it.
      */
-    static final class ReadAheadPairs {
+    static final class ReadAheadPairs implements MessageLayout.ElementLoader {
         private final Field field;
         private final StoredPairs stored;
-        private List<KeyValue> batch = List.of();
+        private @Nullable ValueScan batch;
+        private byte[] scratch = {};
         private int start;
 
         ReadAheadPairs(Field field, StoredPairs stored) {
@@ -168,16 +170,36 @@ public final class ResultLayout {
             this.stored = stored;
         }
 
-        MessagePart load(int index) {
-            if (index < start || index >= start + batch.size()) {
-                batch = stored.read(index, READ_AHEAD_BYTES);
+        @Override
+        public MessagePart load(int index) {
+            if (batch == null || index < start || index >= start + batch.size()) {
+                dropBatch();
+                batch = stored.read(index, READ_AHEAD_BYTES - ValueScan.SCRATCH_BYTES);
+                int largest = Math.min(stored.largestEncodedBytes(), ValueScan.SCRATCH_BYTES);
+                scratch = new byte[batch.size() == 1 ? 0 : largest];
                 start = index;
             }
-            PairField pair = new PairField(field, batch.get(index - start));
+            int at = index - start;
+            var pair =
+                    new PairField(
+                            field, batch.version(at), batch.read(at, scratch), batch.valueSize(at));
             if (index == stored.size() - 1 || pair.bytes() > READ_AHEAD_BYTES) {
-                batch = List.of(); // The response's memory covers one batch of small pairs.
+                dropBatch(); // The response's memory covers one batch of small pairs.
             }
             return pair;
+        }
+
+        private void dropBatch() {
+            pause();
+            batch = null;
+            scratch = new byte[0];
+        }
+
+        @Override
+        public void pause() {
+            if (batch != null) {
+                batch.close();
+            }
         }
     }
 }

@@ -4,6 +4,7 @@ import io.jangada.frontend.encoding.Field;
 import io.jangada.frontend.encoding.FieldWriter;
 import io.jangada.frontend.encoding.MessagePart;
 import io.jangada.kv.KeyValue;
+import io.jangada.kv.KeyVersion;
 
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +26,24 @@ public final class PairField implements MessagePart {
             fieldOfPair(io.jangada.api.mvccpb.KeyValue.LEASE_FIELD_NUMBER);
 
     private final Field field;
-    private final KeyValue pair;
+    private final KeyVersion pair;
+    private final int valueBytes;
     private final long contentBytes;
     private byte @Nullable [] value;
 
     public PairField(Field field, KeyValue pair) {
+        this(field, pair, null, pair.valueSize());
+    }
+
+    /**
+     * @param value begins with the value; null if {@code pair} has it
+     */
+    public PairField(Field field, KeyVersion pair, byte @Nullable [] value, int valueBytes) {
         this.field = field;
         this.pair = pair;
-        this.contentBytes = contentBytes(pair, pair.value().size());
+        this.value = value;
+        this.valueBytes = valueBytes;
+        this.contentBytes = contentBytes(pair, valueBytes);
     }
 
     private static Field fieldOfPair(int number) {
@@ -40,7 +51,7 @@ public final class PairField implements MessagePart {
     }
 
     /** Returns the size without tag and length that {@code pair} has with a value of this size. */
-    static long contentBytes(KeyValue pair, int valueBytes) {
+    static long contentBytes(KeyVersion pair, int valueBytes) {
         return KEY.sizeOfBytes(pair.key().size())
                 + CREATE_REVISION.sizeOfNumber(pair.createRevision())
                 + MOD_REVISION.sizeOfNumber(pair.modRevision())
@@ -57,14 +68,14 @@ public final class PairField implements MessagePart {
     @Override
     public void writeTo(FieldWriter out) {
         if (value == null) {
-            value = pair.value().array();
+            value = ((KeyValue) pair).value().array();
         }
         out.beginMessage(field, contentBytes);
         out.writeBytes(KEY, pair.key().array());
         out.writeNumber(CREATE_REVISION, pair.createRevision());
         out.writeNumber(MOD_REVISION, pair.modRevision());
         out.writeNumber(VERSION, pair.version());
-        out.writeBytes(VALUE, value);
+        out.writeBytes(VALUE, value, valueBytes);
         out.writeNumber(LEASE, pair.lease());
         out.endMessage(field);
     }
