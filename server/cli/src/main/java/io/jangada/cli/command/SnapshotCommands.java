@@ -1,8 +1,5 @@
 package io.jangada.cli.command;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
-
 import io.jangada.api.internal.ByteSize;
 import io.jangada.api.internal.ProgressLine;
 import io.jangada.api.jangadapb.StandbyFenceRequest;
@@ -31,20 +28,13 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
-import java.util.Arrays;
 
 /**
  * Runs {@code snapshot save}. The file appears complete or not at all: the snapshot is written to a
- * temporary file, fsynced, verified against its checksum, and then renamed.
+ * temporary file, verified against its checksum, fsynced, and then renamed.
  */
 public record SnapshotCommands(Client client, GlobalFlags settings, CommandConsole console) {
 
-    private static final int CHECKSUM_BYTES = 32;
-
-    /** The snapshot, without its checksum, is padded to a multiple of this size. */
-    private static final int BLOCK_BYTES = 512;
-
-    private static final int BUFFER_BYTES = 1 << 16;
     private static final long FENCE_ID = 0xe7cd_0001L;
 
     /** Validates the arguments before any request is sent, and returns the target file. */
@@ -101,7 +91,6 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
             Files.deleteIfExists(part);
             try (ProgressLine progress = ProgressLine.onTerminal(console::err)) {
                 version = download(part, endpoint, format, local, progress);
-                verifyChecksum(part, progress);
             }
             Files.move(
                     part,
@@ -142,10 +131,12 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
         progress.show("waiting for " + endpoint);
         try (FileChannel channel =
                 FileChannel.open(part, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            SnapshotChecksum checksum = new SnapshotChecksum();
             Client.Backup sink =
                     (blob, remaining) -> {
                         blob.writeTo(Channels.newOutputStream(channel));
-                        showProgress(progress, "saved", channel.position(), remaining);
+                        checksum.add(blob);
+                        showProgress(progress, channel.position(), remaining);
                     };
             String version =
                     local
@@ -153,39 +144,15 @@ public record SnapshotCommands(Client client, GlobalFlags settings, CommandConso
                             : format == null
                                     ? client.snapshot(endpoint, limit, sink)
                                     : client.snapshot(endpoint, limit, format, sink);
+            checksum.verify();
             channel.force(true);
             return version;
         }
     }
 
-    static void showProgress(ProgressLine progress, String verb, long done, long remaining) {
+    static void showProgress(ProgressLine progress, long done, long remaining) {
         progress.update(() ->
-                verb + " " + ByteSize.format(done) + " of " + ByteSize.format(done + remaining));
-    }
-
-    /** Reads the file back and verifies the SHA-256 checksum at its end. */
-    private static void verifyChecksum(Path part, ProgressLine progress) throws IOException {
-        try (var in = Files.newInputStream(part)) {
-            long bytes = Files.size(part);
-            if (bytes % BLOCK_BYTES != CHECKSUM_BYTES) {
-                throw new CommandException("sha256 checksum not found [bytes: " + bytes + "]");
-            }
-            Hasher digest = Hashing.sha256().newHasher();
-            byte[] piece = new byte[BUFFER_BYTES];
-            for (long left = bytes - CHECKSUM_BYTES; left > 0; left -= BUFFER_BYTES) {
-                digest.putBytes(
-                        piece, 0, in.readNBytes(piece, 0, (int) Math.min(left, BUFFER_BYTES)));
-                showProgress(progress, "checked", bytes - CHECKSUM_BYTES - left, left);
-            }
-            byte[] sum = in.readNBytes(CHECKSUM_BYTES);
-            if (sum.length < CHECKSUM_BYTES) {
-                throw new IOException("the file was truncated while it was being verified");
-            }
-            if (!Arrays.equals(sum, digest.hash().asBytes())) {
-                throw new CommandException(
-                        "the downloaded snapshot does not match its sha256 checksum; try again");
-            }
-        }
+                "saved " + ByteSize.format(done) + " of " + ByteSize.format(done + remaining));
     }
 
     static void fsyncDirectory(@Nullable Path directory) throws IOException {

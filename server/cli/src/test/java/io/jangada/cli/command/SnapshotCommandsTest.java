@@ -177,6 +177,15 @@ final class SnapshotCommandsTest {
                 .isEqualTo("rw-------");
     }
 
+    @Test
+    void findsAChecksumThatSpansBlobs() throws Exception {
+        ByteString all = DATABASE.concat(sha256(DATABASE));
+        int cut = all.size() - 5;
+        blobs = List.of(all.substring(0, 7), all.substring(7, cut), all.substring(cut));
+
+        assertThat(save(file().toString()).status()).isZero();
+    }
+
     /** etcd sends its own store, whether or not it has a quorum. */
     @Test
     void savesFromAServerWithoutQuorumOnlyWhenAskedForItsLocalState() throws Exception {
@@ -334,7 +343,7 @@ final class SnapshotCommandsTest {
         long[] now = {0};
         try (ProgressLine progress = new ProgressLine(() -> now[0], err::append)) {
             now[0] += 1_000_000_000;
-            SnapshotCommands.showProgress(progress, "saved", 2000, 8000);
+            SnapshotCommands.showProgress(progress, 2000, 8000);
         }
         assertThat(err.toString()).isEqualTo("\r\033[Ksaved 2.0 kB of 10 kB\r\033[K");
     }
