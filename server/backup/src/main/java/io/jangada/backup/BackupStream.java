@@ -11,10 +11,7 @@ import java.util.function.ToIntFunction;
 
 /** Cuts a backup file of either format into the Snapshot call's blobs, and appends its SHA-256. */
 public final class BackupStream {
-    /**
-     * The size of one message. With etcd's 32 KiB, a client spends most of its time on changing
-     * threads. Twice as much would be a humongous object for the garbage collector.
-     */
+    /** The size of one message. Twice as much would be a humongous object for the collector. */
     public static final int BLOB_BYTES = 256 << 10;
 
     /** The size of the SHA-256 that ends the file. */

@@ -3,6 +3,8 @@ package io.jangada.backup.bbolt;
 import static io.jangada.backup.bbolt.BboltFormat.BYTE_ORDER;
 import static io.jangada.backup.bbolt.BboltFormat.DEFAULT_PAGE_BYTES;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.google.common.collect.AbstractIterator;
 
 import org.jspecify.annotations.Nullable;
@@ -30,39 +32,27 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
      * A key and its value.
      *
      * @param key not empty
-     * @param value the parts of the value; their remaining bytes are read but not consumed
+     * @param value may be empty in a layout, which needs only {@code valueBytes}
      */
-    public record Entry(ByteBuffer key, int valueBytes, List<ByteBuffer> value) {
-        public Entry(ByteBuffer key, List<ByteBuffer> value) {
-            this(key, value.stream().mapToInt(ByteBuffer::remaining).sum(), value);
-        }
-
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Entry(byte[] key, int valueBytes, byte[] value) {
         public static Entry of(byte[] key, byte[] value) {
-            return new Entry(ByteBuffer.wrap(key), List.of(ByteBuffer.wrap(value)));
+            return new Entry(key, value.length, value);
         }
     }
 
     /**
      * A top-level bucket.
      *
-     * @param entries in ascending {@link #KEY_ORDER}, and the same in every iteration
-     * @param layout the same keys and value sizes; the values themselves may be left out
+     * @param name each character is one byte, as in ISO 8859-1
+     * @param entries ascending by the unsigned bytes of their keys, and the same in every iteration
+     * @param layout the same keys and value sizes
      */
-    public record Bucket(ByteBuffer name, Iterable<Entry> entries, Iterable<Entry> layout) {
-        public Bucket(ByteBuffer name, Iterable<Entry> entries) {
+    public record Bucket(String name, Iterable<Entry> entries, Iterable<Entry> layout) {
+        public Bucket(String name, Iterable<Entry> entries) {
             this(name, entries, entries);
         }
     }
-
-    /** bbolt's order of keys: lexicographic, by unsigned bytes. */
-    public static final Comparator<ByteBuffer> KEY_ORDER =
-            (a, b) -> {
-                int at = a.mismatch(b);
-                if (at < 0 || at == a.remaining() || at == b.remaining()) {
-                    return Integer.compare(a.remaining(), b.remaining());
-                }
-                return Byte.compareUnsigned(a.get(a.position() + at), b.get(b.position() + at));
-            };
 
     private final List<Bucket> buckets;
     private final long rootPageId;
@@ -75,8 +65,7 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
      * @throws IllegalArgumentException if a key is empty, repeated or out of order
      */
     public BboltWriter(List<Bucket> buckets, Runnable onEntry) {
-        this.buckets =
-                buckets.stream().sorted(Comparator.comparing(Bucket::name, KEY_ORDER)).toList();
+        this.buckets = buckets.stream().sorted(Comparator.comparing(Bucket::name)).toList();
         FileIterator dryRun = new FileIterator(/* writes= */ false);
         while (dryRun.advance()) {
             onEntry.run();
@@ -160,7 +149,7 @@ public final class BboltWriter implements Iterable<ByteBuffer> {
                         ByteBuffer.allocate(BboltFormat.BUCKET_HEADER_BYTES)
                                 .order(BYTE_ORDER)
                                 .putLong(0, tree.finish());
-                root.add(new Entry(unwritten.remove().name(), List.of(header)));
+                root.add(Entry.of(unwritten.remove().name().getBytes(ISO_8859_1), header.array()));
                 tree = new TreeBuilder(pages, 0);
                 entries = nextEntries();
             } else if (rootId == 0) {

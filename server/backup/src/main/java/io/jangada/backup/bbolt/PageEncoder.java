@@ -15,29 +15,16 @@ final class PageEncoder {
     private static final ByteBuffer ZEROS =
             ByteBuffer.allocate(DEFAULT_PAGE_BYTES).asReadOnlyBuffer();
 
-    /** An element of a page. */
-    sealed interface Element {
-        ByteBuffer key();
-
-        /** The bytes that this takes in its page. */
-        int bytes();
-    }
-
-    record LeafElement(int flags, ByteBuffer key, int valueBytes, List<ByteBuffer> value)
-            implements Element {
-        @Override
-        public int bytes() {
-            return ELEMENT_BYTES + key.remaining() + valueBytes;
-        }
-    }
-
     /**
-     * @param key the first key in the child
+     * An element of a page.
+     *
+     * @param entry in a branch, the first key in the child, without a value
+     * @param childOrFlags the child's page ID in a branch, and the element's flags in a leaf
      */
-    record BranchElement(ByteBuffer key, long childPageId) implements Element {
-        @Override
-        public int bytes() {
-            return ELEMENT_BYTES + key.remaining();
+    record Element(BboltWriter.Entry entry, long childOrFlags) {
+        /** The bytes that this takes in its page. */
+        int bytes() {
+            return ELEMENT_BYTES + entry.key().length + entry.valueBytes();
         }
     }
 
@@ -78,15 +65,14 @@ final class PageEncoder {
         int end = head.capacity();
         for (Element element : elements) {
             int keyPosition = end - head.position();
-            int keyBytes = element.key().remaining();
-            switch (element) {
-                case LeafElement leaf ->
-                        head.putInt(leaf.flags())
-                                .putInt(keyPosition)
-                                .putInt(keyBytes)
-                                .putInt(leaf.valueBytes());
-                case BranchElement branch ->
-                        head.putInt(keyPosition).putInt(keyBytes).putLong(branch.childPageId());
+            int keyBytes = element.entry.key().length;
+            if (flags == BboltFormat.LEAF_PAGE) {
+                head.putInt((int) element.childOrFlags)
+                        .putInt(keyPosition)
+                        .putInt(keyBytes)
+                        .putInt(element.entry.valueBytes());
+            } else {
+                head.putInt(keyPosition).putInt(keyBytes).putLong(element.childOrFlags);
             }
             end += element.bytes() - ELEMENT_BYTES;
         }
@@ -97,12 +83,8 @@ final class PageEncoder {
                         .putInt(BboltFormat.PAGE_OVERFLOW_OFFSET, pages - 1)
                         .flip());
         for (Element element : elements) {
-            out.add(element.key().duplicate());
-            if (element instanceof LeafElement leaf) {
-                for (ByteBuffer part : leaf.value()) {
-                    out.add(part.duplicate());
-                }
-            }
+            out.add(ByteBuffer.wrap(element.entry.key()));
+            out.add(ByteBuffer.wrap(element.entry.value()));
         }
         out.add(ZEROS.slice(0, roundUp(end) - end));
         return id;

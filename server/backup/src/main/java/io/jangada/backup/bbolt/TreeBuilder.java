@@ -1,13 +1,11 @@
 package io.jangada.backup.bbolt;
 
-import io.jangada.backup.bbolt.PageEncoder.BranchElement;
 import io.jangada.backup.bbolt.PageEncoder.Element;
-import io.jangada.backup.bbolt.PageEncoder.LeafElement;
 
 import org.jspecify.annotations.Nullable;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -25,7 +23,7 @@ final class TreeBuilder {
     private final PageEncoder pages;
     private final int leafFlags;
     private final Level leaves = new Level(BboltFormat.LEAF_PAGE, 1);
-    private @Nullable ByteBuffer lastKey;
+    private byte[] lastKey = {};
 
     /**
      * @param leafFlags the flags of every leaf element
@@ -36,15 +34,12 @@ final class TreeBuilder {
     }
 
     void add(BboltWriter.Entry entry) {
-        ByteBuffer key = entry.key();
-        if (!key.hasRemaining()) {
-            throw new IllegalArgumentException("a bbolt key must not be empty");
+        if (Arrays.compareUnsigned(lastKey, entry.key()) >= 0) {
+            throw new IllegalArgumentException(
+                    "the keys of a bbolt bucket must ascend, and not be empty");
         }
-        if (lastKey != null && BboltWriter.KEY_ORDER.compare(lastKey, key) >= 0) {
-            throw new IllegalArgumentException("the keys of a bbolt bucket must be ascending");
-        }
-        lastKey = key;
-        leaves.add(new LeafElement(leafFlags, key, entry.valueBytes(), entry.value()));
+        lastKey = entry.key();
+        leaves.add(new Element(entry, leafFlags));
     }
 
     /** Writes the remaining pages, and returns the ID of the root. */
@@ -96,8 +91,8 @@ final class TreeBuilder {
             if (parent == null) {
                 parent = new Level(BboltFormat.BRANCH_PAGE, 2);
             }
-            ByteBuffer firstKey = elements.getFirst().key();
-            parent.add(new BranchElement(firstKey, pages.write(pageFlags, elements, pageBytes)));
+            var firstKey = BboltWriter.Entry.of(elements.getFirst().entry().key(), new byte[0]);
+            parent.add(new Element(firstKey, pages.write(pageFlags, elements, pageBytes)));
             elements.clear();
             return parent;
         }

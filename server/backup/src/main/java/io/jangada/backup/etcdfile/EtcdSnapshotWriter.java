@@ -1,6 +1,5 @@
 package io.jangada.backup.etcdfile;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
@@ -59,31 +58,26 @@ public final class EtcdSnapshotWriter {
         List<Bucket> buckets =
                 new ArrayList<>(
                         List.of(
-                                bucket(EtcdSchema.ALARM_BUCKET, alarms(noSpaceMemberId)),
-                                bucket(EtcdSchema.AUTH_BUCKET, authSettings(auth)),
-                                bucket(EtcdSchema.ROLES_BUCKET, roles(auth)),
-                                bucket(EtcdSchema.USERS_BUCKET, users(auth)),
-                                bucket(EtcdSchema.CLUSTER_BUCKET, List.of()),
+                                new Bucket(EtcdSchema.ALARM_BUCKET, alarms(noSpaceMemberId)),
+                                new Bucket(EtcdSchema.AUTH_BUCKET, authSettings(auth)),
+                                new Bucket(EtcdSchema.ROLES_BUCKET, roles(auth)),
+                                new Bucket(EtcdSchema.USERS_BUCKET, users(auth)),
+                                new Bucket(EtcdSchema.CLUSTER_BUCKET, List.of()),
                                 new Bucket(
-                                        US_ASCII.encode(EtcdSchema.KEY_BUCKET),
+                                        EtcdSchema.KEY_BUCKET,
                                         new KeyBucketEntries(store, /* withValues= */ true),
                                         new KeyBucketEntries(store, /* withValues= */ false)),
-                                bucket(EtcdSchema.LEASE_BUCKET, leases(store)),
-                                bucket(EtcdSchema.MEMBERS_BUCKET, List.of()),
-                                bucket(EtcdSchema.REMOVED_MEMBERS_BUCKET, List.of()),
-                                bucket(
+                                new Bucket(EtcdSchema.LEASE_BUCKET, leases(store)),
+                                new Bucket(EtcdSchema.MEMBERS_BUCKET, List.of()),
+                                new Bucket(EtcdSchema.REMOVED_MEMBERS_BUCKET, List.of()),
+                                new Bucket(
                                         EtcdSchema.META_BUCKET,
                                         compaction(store.compactRevision()))));
         if (store.header().histories().current() != null) {
             Entry histories = entry(EtcdSchema.HISTORIES, store.header().histories().encode());
-            buckets.add(bucket(EtcdSchema.JANGADA_BUCKET, List.of(histories)));
-            buckets.sort(Comparator.comparing(Bucket::name));
+            buckets.add(new Bucket(EtcdSchema.JANGADA_BUCKET, List.of(histories)));
         }
         return new BboltWriter(buckets, onRecord);
-    }
-
-    private static Bucket bucket(String name, Iterable<Entry> entries) {
-        return new Bucket(ByteBuffer.wrap(name.getBytes(US_ASCII)), entries);
     }
 
     private static Entry entry(String key, byte[] value) {

@@ -1,16 +1,11 @@
 package io.jangada.backup.etcdfile;
 
-import static com.google.protobuf.CodedOutputStream.computeInt64Size;
 import static com.google.protobuf.CodedOutputStream.computeUInt32Size;
 
-import static io.jangada.api.mvccpb.KeyValue.LEASE_FIELD_NUMBER;
 import static io.jangada.api.mvccpb.KeyValue.VALUE_FIELD_NUMBER;
 
 import com.google.common.collect.AbstractIterator;
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
-import com.google.protobuf.WireFormat;
 
 import io.jangada.backup.bbolt.BboltWriter.Entry;
 import io.jangada.kv.Key;
@@ -20,11 +15,7 @@ import io.jangada.kv.store.StoreSnapshot;
 
 import org.jspecify.annotations.Nullable;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.util.Iterator;
-import java.util.List;
 
 /**
  * The entries of etcd's {@code key} bucket: a snapshot's versions by revision, and within a
@@ -60,7 +51,7 @@ record KeyBucketEntries(StoreSnapshot snapshot, boolean withValues) implements I
             position = version.modRevision() == revision ? position + 1 : 0;
             revision = version.modRevision();
             RevisionKey key = new RevisionKey(revision, position, version.isTombstone());
-            return entry(ByteBuffer.wrap(key.encode()), version);
+            return entry(key.encode(), version);
         }
     }
 
@@ -73,47 +64,24 @@ record KeyBucketEntries(StoreSnapshot snapshot, boolean withValues) implements I
         return KeyValue.tombstone(Key.EMPTY, snapshot.revision());
     }
 
-    /** Encodes an {@code mvccpb.KeyValue} around the store's own value, which is not copied. */
-    private Entry entry(ByteBuffer key, KeyVersion version) {
+    /** Encodes an {@code mvccpb.KeyValue}. */
+    private Entry entry(byte[] key, KeyVersion version) {
         var fields =
                 io.jangada.api.mvccpb.KeyValue.newBuilder()
-                        .setKey(UnsafeByteOperations.unsafeWrap(version.key().array()));
+                        .setKey(UnsafeByteOperations.unsafeWrap(version.key().array()))
+                        .setLease(version.lease());
         if (!version.isTombstone()) {
             fields.setCreateRevision(version.createRevision())
                     .setModRevision(version.modRevision())
                     .setVersion(version.version());
         }
-        Message first = fields.build();
+        if (withValues) {
+            fields.setValue(UnsafeByteOperations.unsafeWrap(((KeyValue) version).value().array()));
+            return Entry.of(key, fields.build().toByteArray());
+        }
         int size = version.valueSize();
-        long lease = version.lease();
         // The value's length is encoded like a number.
-        int before =
-                first.getSerializedSize()
-                        + (size == 0 ? 0 : computeUInt32Size(VALUE_FIELD_NUMBER, size));
-        int after = lease == 0 ? 0 : computeInt64Size(LEASE_FIELD_NUMBER, lease);
-        if (!withValues) {
-            return new Entry(key, before + size + after, List.of());
-        }
-        byte[] around = new byte[before + after];
-        CodedOutputStream out = CodedOutputStream.newInstance(around);
-        try {
-            first.writeTo(out);
-            if (size != 0) {
-                out.writeTag(VALUE_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-                out.writeUInt32NoTag(size);
-            }
-            if (lease != 0) {
-                out.writeInt64(LEASE_FIELD_NUMBER, lease);
-            }
-        } catch (IOException impossible) {
-            throw new UncheckedIOException(impossible);
-        }
-        return new Entry(
-                key,
-                around.length + size,
-                List.of(
-                        ByteBuffer.wrap(around, 0, before),
-                        ByteBuffer.wrap(((KeyValue) version).value().array()),
-                        ByteBuffer.wrap(around, before, after)));
+        int valueField = size == 0 ? 0 : computeUInt32Size(VALUE_FIELD_NUMBER, size) + size;
+        return new Entry(key, fields.build().getSerializedSize() + valueField, new byte[0]);
     }
 }

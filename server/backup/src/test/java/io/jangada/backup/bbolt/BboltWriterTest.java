@@ -3,8 +3,6 @@ package io.jangada.backup.bbolt;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
 import io.jangada.backup.bbolt.BboltWriter.Bucket;
 import io.jangada.backup.bbolt.BboltWriter.Entry;
 
@@ -28,7 +26,7 @@ final class BboltWriterTest {
     @TempDir private Path folder;
 
     private static Bucket bucket(String name, Iterable<Entry> entries) {
-        return new Bucket(US_ASCII.encode(name), entries);
+        return new Bucket(name, entries);
     }
 
     /** Entries whose keys begin with their number, so that some differ in a byte above 0x7f. */
@@ -56,16 +54,21 @@ final class BboltWriterTest {
                         new BboltWriter(
                                 List.of(bucket("z", entries), bucket("a", List.of())), () -> {}));
         List<String> buckets = new ArrayList<>();
-        List<Entry> found = new ArrayList<>();
+        List<BboltReader.Entry> found = new ArrayList<>();
         try (BboltReader reader = BboltReader.open(Files.write(folder.resolve("db"), file))) {
             assertThat(reader.hasCorruptMetaPage()).isFalse();
             assertThat(reader.databaseBytes()).isEqualTo(file.length);
-            reader.scan(
-                    buckets::add,
-                    (_, entry) -> found.add(new Entry(entry.key(), List.of(entry.value()))));
+            reader.scan(buckets::add, (_, entry) -> found.add(entry));
         }
         assertThat(buckets).containsExactly("a", "z");
-        assertThat(found).isEqualTo(entries);
+        assertThat(found.stream().map(each -> List.of(each.key(), each.value())))
+                .isEqualTo(
+                        entries.stream()
+                                .map(each ->
+                                        List.of(
+                                                ByteBuffer.wrap(each.key()),
+                                                ByteBuffer.wrap(each.value())))
+                                .toList());
         assertEveryBranchHasTwoChildren(ByteBuffer.wrap(file).order(BboltFormat.BYTE_ORDER));
     }
 

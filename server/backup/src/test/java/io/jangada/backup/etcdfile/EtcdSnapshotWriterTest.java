@@ -188,18 +188,20 @@ final class EtcdSnapshotWriterTest {
                         @Override
                         public void bucket(String name) {
                             entries = new ArrayList<>();
-                            buckets.add(new BboltWriter.Bucket(ascii(name), entries));
+                            buckets.add(new BboltWriter.Bucket(name, entries));
                             if (name.equals(EtcdSchema.META_BUCKET)) {
                                 entries.add(
-                                        new BboltWriter.Entry(
-                                                ascii(EtcdSchema.CONSISTENT_INDEX),
-                                                List.of(ByteBuffer.allocate(Long.BYTES))));
+                                        BboltWriter.Entry.of(
+                                                EtcdSchema.CONSISTENT_INDEX.getBytes(
+                                                        StandardCharsets.US_ASCII),
+                                                new byte[Long.BYTES]));
                             }
                         }
 
                         @Override
                         public void entry(String bucket, BboltReader.Entry entry) {
-                            entries.add(new BboltWriter.Entry(entry.key(), List.of(entry.value())));
+                            entries.add(
+                                    BboltWriter.Entry.of(array(entry.key()), array(entry.value())));
                         }
                     });
         }
@@ -207,8 +209,8 @@ final class EtcdSnapshotWriterTest {
                 .contains(new Lease(7, 2, 600, 600));
     }
 
-    private static ByteBuffer ascii(String text) {
-        return StandardCharsets.US_ASCII.encode(text);
+    private static byte[] array(ByteBuffer bytes) {
+        return Value.copyOf(bytes).array();
     }
 
     @Test

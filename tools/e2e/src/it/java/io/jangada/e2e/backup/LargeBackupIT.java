@@ -105,7 +105,7 @@ final class LargeBackupIT {
     }
 
     private static Bucket bucket(String name, Iterable<Entry> entries) {
-        return new Bucket(US_ASCII.encode(name), entries);
+        return new Bucket(name, entries);
     }
 
     private static Entry put(int number) {

@@ -92,7 +92,7 @@ public final class EtcdFileBuilder {
         buckets.forEach((name, records) -> {
             List<BboltWriter.Entry> entries = new ArrayList<>();
             records.forEach((key, value) -> entries.add(BboltWriter.Entry.of(key, value)));
-            all.add(new BboltWriter.Bucket(StandardCharsets.US_ASCII.encode(name), entries));
+            all.add(new BboltWriter.Bucket(name, entries));
         });
         try (FileChannel channel =
                 FileChannel.open(

@@ -55,8 +55,8 @@ final class BackupSender {
      */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
 
-    /** The record that is being sent, and the next, which has shown that the page is full. */
-    private static final int RECORDS_HELD = 2;
+    /** The record that is being sent, and the next one before and after its encoding. */
+    private static final int RECORDS_HELD = 3;
 
     /** The chunk that is read ahead, and the encoding of the one that is being sent. */
     private static final int CHUNK_COST_BYTES =
