@@ -1,6 +1,6 @@
 package io.jangada.backup.etcdfile;
 
-import static io.jangada.backup.etcdfile.EtcdRecords.check;
+import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.protobuf.ByteString;
 
@@ -51,12 +51,12 @@ final class EtcdAuthDecoder {
         switch (EtcdRecords.ascii(entry.key())) {
             case EtcdSchema.AUTH_ENABLED -> {
                 int flag = entry.value().limit() == 1 ? entry.value().get(0) : -1;
-                check(flag == 0 || flag == 1, "authEnabled is neither 0 nor 1");
+                checkArgument(flag == 0 || flag == 1, "authEnabled is neither 0 nor 1");
                 enabled = flag == 1;
             }
             case EtcdSchema.AUTH_REVISION -> {
                 long stored = EtcdRecords.number(entry.value(), "the auth revision");
-                check(
+                checkArgument(
                         stored >= 0 && stored <= EtcdKeyIndex.REVISION_MAX,
                         "the auth revision is out of range");
                 revision = Math.max(1, stored);
@@ -118,8 +118,9 @@ final class EtcdAuthDecoder {
     }
 
     private static String name(ByteString name, Entry entry, String owner) {
-        check(name.asReadOnlyByteBuffer().equals(entry.key()), owner + " is under another name");
-        check(name.isValidUtf8(), "the name of " + owner + " is not UTF-8: delete it in etcd");
+        checkArgument(
+                name.asReadOnlyByteBuffer().equals(entry.key()), "%s is under another name", owner);
+        checkArgument(name.isValidUtf8(), "the name of %s is not UTF-8: delete it in etcd", owner);
         return name.toStringUtf8();
     }
 

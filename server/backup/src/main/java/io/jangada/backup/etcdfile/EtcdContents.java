@@ -1,6 +1,6 @@
 package io.jangada.backup.etcdfile;
 
-import static io.jangada.backup.etcdfile.EtcdRecords.check;
+import static com.google.common.base.Preconditions.checkArgument;
 
 import io.jangada.api.etcdserverpb.AlarmMember;
 import io.jangada.api.etcdserverpb.AlarmType;
@@ -138,12 +138,15 @@ final class EtcdContents implements AutoCloseable {
         switch (EtcdRecords.ascii(entry.key())) {
             case EtcdSchema.SCHEDULED_COMPACTION, EtcdSchema.FINISHED_COMPACTION -> {
                 long revision = RevisionKey.decode(entry.value()).revision();
-                check(revision <= EtcdKeyIndex.REVISION_MAX, "the compact revision is too large");
+                checkArgument(
+                        revision <= EtcdKeyIndex.REVISION_MAX, "the compact revision is too large");
                 compactRevision = Math.max(compactRevision, revision);
             }
             case EtcdSchema.STORAGE_VERSION -> {
                 storageVersion = EtcdRecords.ascii(entry.value());
-                check(VERSION.matcher(storageVersion).matches(), "the storage version is corrupt");
+                checkArgument(
+                        VERSION.matcher(storageVersion).matches(),
+                        "the storage version is corrupt");
             }
             case EtcdSchema.HISTORIES -> histories = Histories.decode(entry.value());
             case EtcdSchema.CONSISTENT_INDEX -> hasLogIndex = true;
@@ -170,7 +173,7 @@ final class EtcdContents implements AutoCloseable {
                 EtcdRecords.parse(
                         io.jangada.api.internal.leasepb.Lease.parser(), entry.value(), "a lease");
         long id = EtcdRecords.number(entry.key(), "the ID of a lease");
-        check(id != 0 && id == lease.getID(), "a lease is under another ID");
+        checkArgument(id != 0 && id == lease.getID(), "a lease is under another ID");
         leases.put(id, lease);
     }
 

@@ -1,6 +1,6 @@
 package io.jangada.backup.etcdfile;
 
-import static io.jangada.backup.etcdfile.EtcdRecords.check;
+import static com.google.common.base.Preconditions.checkArgument;
 
 import io.jangada.backup.bbolt.BboltReader;
 import io.jangada.backup.bbolt.BboltReader.Entry;
@@ -90,7 +90,7 @@ final class EtcdKeyIndex implements AutoCloseable {
         }
         io.jangada.api.mvccpb.KeyValue stored = parse(entry.value());
         Key key = EtcdRecords.key(stored.getKey());
-        check(!key.isEmpty(), "a version has an empty key");
+        checkArgument(!key.isEmpty(), "a version has an empty key");
         if (key.compareTo(lastKey) < 0 && at.revision() >= compactRevision) {
             firstReordered = Math.min(firstReordered, at.revision());
             lastReordered = at.revision();
@@ -179,7 +179,7 @@ final class EtcdKeyIndex implements AutoCloseable {
         long version = stored.getVersion();
         // "etcdctl migrate" gives version 1 to every key of the v2 store, also to a modified one.
         boolean isCreation = version == 1 && revision > compactRevision;
-        check(
+        checkArgument(
                 stored.getModRevision() == revision
                         && created >= FIRST_WRITE_REVISION
                         && version >= 1

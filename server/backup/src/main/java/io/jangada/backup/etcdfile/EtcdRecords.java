@@ -1,5 +1,7 @@
 package io.jangada.backup.etcdfile;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
@@ -25,7 +27,7 @@ final class EtcdRecords {
     }
 
     static long number(ByteBuffer bytes, String what) {
-        check(bytes.remaining() == Long.BYTES, what + " does not have 8 bytes");
+        checkArgument(bytes.remaining() == Long.BYTES, "%s does not have 8 bytes", what);
         return bytes.slice().getLong();
     }
 
@@ -35,11 +37,5 @@ final class EtcdRecords {
 
     static Key key(ByteString bytes) {
         return Key.copyOf(bytes.asReadOnlyByteBuffer());
-    }
-
-    static void check(boolean condition, String what) {
-        if (!condition) {
-            throw new IllegalArgumentException(what);
-        }
     }
 }

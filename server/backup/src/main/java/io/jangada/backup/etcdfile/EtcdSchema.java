@@ -1,5 +1,7 @@
 package io.jangada.backup.etcdfile;
 
+import io.jangada.backup.BackupStream;
+
 /**
  * The buckets and keys of etcd's database, versions 3.4 to 3.7. Names are ASCII, and numbers are 8
  * bytes, big-endian.
@@ -61,9 +63,6 @@ public final class EtcdSchema {
     /** Text such as "3.6.0". Absent before etcd 3.6. */
     public static final String STORAGE_VERSION = "storageVersion";
 
-    /** The size of the SHA-256 that follows the database in a snapshot. */
-    public static final int HASH_BYTES = 32;
-
     /** The size of a database is a multiple of this. */
     static final int SECTOR_BYTES = 512;
 
@@ -71,6 +70,6 @@ public final class EtcdSchema {
 
     /** Whether a file of this size ends with a SHA-256. etcd decides that by the size alone. */
     public static boolean hasHash(long fileBytes) {
-        return fileBytes % SECTOR_BYTES == HASH_BYTES;
+        return fileBytes % SECTOR_BYTES == BackupStream.HASH_BYTES;
     }
 }

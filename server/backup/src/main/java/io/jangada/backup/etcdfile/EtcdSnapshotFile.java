@@ -3,6 +3,7 @@ package io.jangada.backup.etcdfile;
 import com.google.common.base.Throwables;
 import com.google.common.util.concurrent.Uninterruptibles;
 
+import io.jangada.backup.BackupStream;
 import io.jangada.backup.RestoreSource;
 import io.jangada.backup.SnapshotStatus;
 import io.jangada.backup.bbolt.BboltReader;
@@ -192,7 +193,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
     private static String digest(BboltReader reader, HashCheck hashCheck) throws IOException {
         long size = reader.fileBytes();
         boolean hasHash = EtcdSchema.hasHash(size);
-        long end = hasHash ? size - EtcdSchema.HASH_BYTES : size;
+        long end = hasHash ? size - BackupStream.HASH_BYTES : size;
         MessageDigest digest = Sha256.newDigest();
         for (long offset = 0; offset < end; offset += HASH_CHUNK_BYTES) {
             digest.update(reader.read(offset, (int) Math.min(HASH_CHUNK_BYTES, end - offset)));
@@ -200,7 +201,7 @@ public final class EtcdSnapshotFile implements RestoreSource {
         String found = HexFormat.of().formatHex(digest.digest());
         if (hasHash && hashCheck != HashCheck.SKIPPED) {
             String stored =
-                    HexFormat.of().formatHex(reader.read(end, EtcdSchema.HASH_BYTES).array());
+                    HexFormat.of().formatHex(reader.read(end, BackupStream.HASH_BYTES).array());
             if (!stored.equals(found)) {
                 throw reader.damaged(end, "expected sha256 %s, got %s".formatted(stored, found));
             }

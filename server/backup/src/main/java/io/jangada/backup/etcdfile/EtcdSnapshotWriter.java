@@ -2,6 +2,7 @@ package io.jangada.backup.etcdfile;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 
 import io.jangada.api.authpb.Permission;
@@ -18,7 +19,6 @@ import io.jangada.kv.Lease;
 import io.jangada.kv.auth.AuthStore;
 import io.jangada.kv.store.StoreSnapshot;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -84,10 +84,6 @@ public final class EtcdSnapshotWriter {
         return Entry.of(key.getBytes(UTF_8), value);
     }
 
-    private static byte[] bigEndian(long number) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-    }
-
     /** Returns the entries of {@code items} in {@code order}, each encoded when it is needed. */
     private static <T> Iterable<Entry> sorted(
             Collection<T> items, Comparator<T> order, Function<T, Entry> encoder) {
@@ -135,13 +131,13 @@ public final class EtcdSnapshotWriter {
         if (lease.remaining() < lease.ttl()) {
             record.setJangadaRemainingTtl(lease.remaining());
         }
-        return Entry.of(bigEndian(lease.id()), record.build().toByteArray());
+        return Entry.of(Longs.toByteArray(lease.id()), record.build().toByteArray());
     }
 
     private static List<Entry> authSettings(AuthStore.State auth) {
         return List.of(
                 entry(EtcdSchema.AUTH_ENABLED, new byte[] {(byte) (auth.enabled() ? 1 : 0)}),
-                entry(EtcdSchema.AUTH_REVISION, bigEndian(auth.revision())));
+                entry(EtcdSchema.AUTH_REVISION, Longs.toByteArray(auth.revision())));
     }
 
     private static Iterable<Entry> users(AuthStore.State auth) {

@@ -12,6 +12,7 @@ import io.jangada.api.authpb.User;
 import io.jangada.api.authpb.UserAddOptions;
 import io.jangada.api.etcdserverpb.AlarmMember;
 import io.jangada.api.etcdserverpb.AlarmType;
+import io.jangada.backup.BackupStream;
 import io.jangada.backup.bbolt.BboltFormat;
 import io.jangada.backup.bbolt.DamagedFileException;
 import io.jangada.backup.etcdfile.EtcdSnapshotFile.HashCheck;
@@ -288,7 +289,7 @@ final class EtcdSnapshotFileTest {
                                 _ -> {}))
                 .isInstanceOf(DamagedFileException.class)
                 .hasMessageContaining("77855: the file is truncated");
-        Files.write(file, Arrays.copyOf(whole, whole.length - EtcdSchema.HASH_BYTES));
+        Files.write(file, Arrays.copyOf(whole, whole.length - BackupStream.HASH_BYTES));
         assertThat(
                         EtcdSnapshotFile.read(
                                         file,

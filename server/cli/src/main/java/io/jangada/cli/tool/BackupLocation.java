@@ -169,7 +169,7 @@ final class BackupLocation implements AutoCloseable {
                     var encoder =
                             new BackupEncoder(timeline.clusterId(), 0, () -> false, Long.MAX_VALUE);
                     var backup = encoder.encode(format, 0, store.snapshot(), () -> {});
-                    BackupWriter.replace(file, (_, out) -> copy(backup.streams().get(), out));
+                    BackupWriter.replace(file, (_, out) -> copy(backup.stream(), out));
                     System.out.println("Replayed " + timeline + " up to " + store.moment());
                 });
     }

@@ -210,8 +210,7 @@ final class ReplicaBackupSource implements BackupSource {
                                     index,
                                     Objects.requireNonNull(taken).store(),
                                     this::requireOpen)
-                            .streams()
-                            .get();
+                            .stream();
             return stream.remainingBytes() + BackupStream.HASH_BYTES;
         }
 

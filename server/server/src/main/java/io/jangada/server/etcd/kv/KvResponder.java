@@ -84,12 +84,13 @@ final class KvResponder {
         }
     }
 
+    /** A batch of pairs uses the room of the largest one, unless the response may give that up. */
     private static long readAheadBytes(Result result, int largestBytes) {
+        long room =
+                ResultLayout.READ_AHEAD_BYTES
+                        - (largestBytes > StreamedMessage.PIECE_BYTES ? 0L : largestBytes);
         return ResultMemory.hasStoredPairs(result)
-                ? Math.clamp(
-                        StoredPairs.bytesOf(result) - largestBytes,
-                        0,
-                        ResultLayout.READ_AHEAD_BYTES)
+                ? Math.max(0, Math.min(room, StoredPairs.bytesOf(result) - largestBytes))
                 : 0;
     }
 

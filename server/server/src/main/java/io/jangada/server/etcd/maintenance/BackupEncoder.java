@@ -16,7 +16,6 @@ import io.jangada.server.etcd.state.Replica;
 import io.jangada.server.etcd.state.ReportedVersions;
 
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * Encodes snapshots of one member's store as backup files.
@@ -29,11 +28,11 @@ public record BackupEncoder(
         long clusterId, long memberId, BooleanSupplier reportsNoSpace, long stateBytesMax) {
 
     /**
-     * A backup that can be read any number of times while its snapshot is open.
+     * A backup that can be read while its snapshot is open.
      *
      * @param format never {@link BackupFormat#AUTO}
      */
-    public record EncodedBackup(BackupFormat format, Supplier<BackupStream> streams) {}
+    public record EncodedBackup(BackupFormat format, BackupStream stream) {}
 
     public static BackupEncoder of(Replica replica) {
         return new BackupEncoder(
@@ -59,8 +58,8 @@ public record BackupEncoder(
         return new EncodedBackup(BackupFormat.JANGADA, jangada(index, snapshot, onProgress));
     }
 
-    private Supplier<BackupStream> etcd(StoreImage snapshot, Runnable onProgress) {
-        boolean alarm = snapshot.contents().isFull() && reportsNoSpace.getAsBoolean();
+    private BackupStream etcd(StoreImage snapshot, Runnable onProgress) {
+        boolean alarm = snapshot.contents().header().full() && reportsNoSpace.getAsBoolean();
         BboltWriter database =
                 EtcdSnapshotWriter.database(
                         snapshot.contents(), snapshot.auth(), alarm ? memberId : 0, onProgress);
@@ -68,7 +67,7 @@ public record BackupEncoder(
                 > stateBytesMax / 2) { // A snapshot is never twice as large as this file.
             measure(snapshot.reopenForMeasuring(), onProgress);
         }
-        return () -> new BackupStream(database.iterator(), database.bytes());
+        return new BackupStream(database.iterator(), database.bytes());
     }
 
     private long measure(StoreImage measured, Runnable onProgress) {
@@ -87,7 +86,7 @@ public record BackupEncoder(
         return bytes;
     }
 
-    private Supplier<BackupStream> jangada(long index, StoreImage snapshot, Runnable onProgress) {
+    private BackupStream jangada(long index, StoreImage snapshot, Runnable onProgress) {
         StoreImage measured = snapshot.reopenForMeasuring();
         long bytes = measure(measured, onProgress);
         // The lowest version that reads the store, so that the last release can restore it too.
@@ -105,6 +104,6 @@ public record BackupEncoder(
                         index,
                         ReportedVersions.STORAGE,
                         version);
-        return () -> header.stream(snapshot.reopen());
+        return header.stream(snapshot.reopen());
     }
 }

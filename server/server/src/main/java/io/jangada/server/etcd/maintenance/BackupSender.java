@@ -187,7 +187,7 @@ final class BackupSender {
                 check.run();
                 EncodedBackup backup =
                         read(() -> encoder.encode(choice, index, store, () -> runIfDue(check)));
-                long bytes = sendAll(read(backup.streams()), check);
+                long bytes = sendAll(backup.stream(), check);
                 String event =
                         "sent a backup of revision " + store.revision() + " at index " + index;
                 return logLine.apply(event) + ": " + bytes + " bytes in format " + backup.format();
