@@ -158,7 +158,7 @@ final class DatabaseResultCodecTest {
                         List.of(Range.of(KeyRange.ALL), DeleteRange.of(KeyRange.of(Key.of("0")))),
                         List.of());
         for (int keys : List.of(PAIRS_MAX, PAIRS_MAX + 1)) {
-            ResultBudget small = new ResultBudget(Long.MAX_VALUE, PAIRS_MAX, Long.MAX_VALUE);
+            ResultBudget small = new ResultBudget(Long.MAX_VALUE, PAIRS_MAX);
             Result whole = applyAfterPuts(keys, txn, ResultBudget.unlimited());
             Result.Answer built = applyAfterPuts(keys, txn, small);
             Result limited = small.isExceeded() ? withoutResponse(built) : built;

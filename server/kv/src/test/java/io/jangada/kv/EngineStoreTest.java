@@ -266,7 +266,7 @@ final class EngineStoreTest {
     }
 
     @Test
-    void tryRangeDeclinesOnlyWhatIsNotCached() {
+    void readThatMayNotWaitDeclinesOnlyWhatIsNotCached() {
         puts(store, "cold", LARGE);
         commit();
         restart();
@@ -275,11 +275,10 @@ final class EngineStoreTest {
         engine.directory.missCache(true);
         ResultBudget budget = ResultBudget.unlimited().streamAbove(0);
 
-        assertThat(store.tryRange(read("cold"), budget)).isNull();
-        assertThat(store.tryTxn(txn(read("hot"), read("cold")), budget)).isNull();
-        assertThat(budget.keys()).isZero();
+        assertThat(store.read(read("cold"), budget, false)).isNull();
+        assertThat(store.read(txn(read("hot"), read("cold")), budget, false)).isNull();
         assertThat(isUnpinned()).isTrue();
-        assertThat(store.tryRange(read("hot"), ResultBudget.unlimited()))
+        assertThat(store.read(read("hot"), ResultBudget.unlimited(), false))
                 .isEqualTo(store.range(read("hot")));
     }
 

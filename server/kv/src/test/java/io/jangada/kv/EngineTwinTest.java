@@ -239,32 +239,25 @@ final class EngineTwinTest {
             Range range = random.nextInt(4) == 0 ? requests.sortedRange() : requests.range();
             Txn txn = requests.readOnlyTxn();
             directory.missCache(random.nextBoolean());
-            compareResults(
-                    range,
-                    withoutGarbage,
-                    (store, budget) -> {
-                        Result cached = store.tryRange(range, budget);
-                        return cached == null ? store.range(range, budget) : cached;
-                    });
-            compareResults(
-                    txn,
-                    withoutGarbage,
-                    (store, budget) -> {
-                        Result cached = store.tryTxn(txn, budget);
-                        return cached == null ? store.txn(txn, budget) : cached;
-                    });
+            for (Operation read : List.of(range, txn)) {
+                compareResults(
+                        read,
+                        withoutGarbage,
+                        (store, budget) -> {
+                            boolean isCached =
+                                    store.read(read, ResultBudget.unlimited(), false) != null;
+                            return store.read(read, budget, !isCached);
+                        });
+            }
         }
 
         private void compareResults(
                 Object request, boolean limitScans, BiFunction<Store, ResultBudget, Result> run) {
             long bytesMax = limit(2_000);
-            long keysMax = limit(8);
             long scannedMax = limitScans ? limit(10) : Long.MAX_VALUE;
             long payloadMax = limit(200);
-            ResultBudget ofTwin =
-                    new ResultBudget(bytesMax, keysMax, scannedMax).limitPayload(payloadMax);
-            ResultBudget ofDisk =
-                    new ResultBudget(bytesMax, keysMax, scannedMax).limitPayload(payloadMax);
+            ResultBudget ofTwin = new ResultBudget(bytesMax, scannedMax).limitPayload(payloadMax);
+            ResultBudget ofDisk = new ResultBudget(bytesMax, scannedMax).limitPayload(payloadMax);
             switch (random.nextInt(4)) {
                 case 0 -> ofDisk.streamAbove(random.nextInt(1_000));
                 case 1 -> ofDisk.streamAbove(random.nextInt(1_000)).rescanAbove(random.nextInt(4));
@@ -287,7 +280,6 @@ final class EngineTwinTest {
                 return;
             }
             same(ofDisk.isExceeded(), ofTwin.isExceeded(), request);
-            same(ofDisk.keys(), ofTwin.keys(), request);
             same(StoredPairs.bytesOf(actual), StoredPairs.bytesOf(expected), request);
             Held result =
                     new Held(

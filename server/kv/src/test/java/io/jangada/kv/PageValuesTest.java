@@ -51,8 +51,7 @@ final class PageValuesTest {
     @Test
     void streamedPageKeepsItsKeysAndLoadsBatchesWithinTheirSize() {
         ResultBudget budget =
-                new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)
-                        .streamAbove(256 << 10);
+                ResultBudget.unlimited().streamAbove(256 << 10).keepKeysWhile(_ -> true);
         try (StoredPairs pairs =
                 (StoredPairs) ((Result.RangeResult) store.range(ALL, budget)).kvs()) {
             List<KeyValue> batch = pairs.read(7, 11 * KEY_BYTES - 1).loadAll();
@@ -69,7 +68,10 @@ final class PageValuesTest {
     @Test
     void listThatOutgrowsTheHeapForItsKeysScansAgain() {
         List<KeyValue> expected = StoreFixtures.read(store, ALL).kvs();
-        Result result = store.range(ALL, ResultBudget.unlimited().streamAbove(36_000));
+        Result result =
+                store.range(
+                        ALL,
+                        ResultBudget.unlimited().streamAbove(36_000).keepKeysWhile(_ -> false));
 
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
             assertThat(pairs.heapBytes()).isLessThan(500L * 2);
@@ -102,7 +104,10 @@ final class PageValuesTest {
             StoreFixtures.apply(store, StoreFixtures.put("k" + (200 + size), "v".repeat(size)));
         }
         List<KeyValue> expected = StoreFixtures.read(store, ALL).kvs();
-        Result result = store.range(ALL, ResultBudget.unlimited().streamAbove(100_000));
+        Result result =
+                store.range(
+                        ALL,
+                        ResultBudget.unlimited().streamAbove(100_000).keepKeysWhile(_ -> true));
         engine.calls.clear();
 
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
@@ -114,11 +119,7 @@ final class PageValuesTest {
     @Test
     void shortListWithoutKeysLooksThemUp() {
         Range few = Range.of(KeyRange.prefix(Key.of("k10")));
-        Result result =
-                store.range(
-                        few,
-                        new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE)
-                                .streamAbove(0));
+        Result result = store.range(few, ResultBudget.unlimited().streamAbove(0));
 
         try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
             assertThat(pairs.scanBytes()).isZero();

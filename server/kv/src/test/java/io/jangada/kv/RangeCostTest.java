@@ -50,7 +50,7 @@ final class RangeCostTest {
     }
 
     private long costOfWrite(Command command) {
-        ResultBudget budget = new ResultBudget(1 << 20, 100, 100).exemptIndexedKeys();
+        ResultBudget budget = new ResultBudget(1 << 20, 100);
         long cost = cost(() -> store.apply(command, QUOTA, budget));
         assertThat(budget.isExceeded()).isFalse();
         return cost;
@@ -133,8 +133,7 @@ final class RangeCostTest {
         store.apply(DeleteRange.of(ALL.keyRange()), QUOTA);
         putEach(2_000, 50);
         Txn lists = new Txn(List.of(), Collections.nCopies(100, ALL), List.of());
-        ResultBudget budget =
-                new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE, 10_000).exemptIndexedKeys();
+        ResultBudget budget = new ResultBudget(Long.MAX_VALUE, 10_000);
 
         assertThat(cost(() -> store.apply(lists, QUOTA, budget))).isLessThan(2 * 10_000);
     }
@@ -150,8 +149,7 @@ final class RangeCostTest {
             Txn page =
                     StoreFixtures.txn(ALL.sort(new Range.Sort(order, Range.Target.KEY)).limit(10));
             for (int scannedMax : new int[] {11, 10, 11}) {
-                ResultBudget budget =
-                        new ResultBudget(1 << 20, 100, scannedMax).exemptIndexedKeys();
+                ResultBudget budget = new ResultBudget(1 << 20, scannedMax);
                 member.apply(page, QUOTA, budget);
                 assertThat(budget.isExceeded()).isEqualTo(scannedMax == 10);
             }

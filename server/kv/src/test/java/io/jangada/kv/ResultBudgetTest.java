@@ -23,6 +23,9 @@ final class ResultBudgetTest {
     private static final long ANY = Long.MAX_VALUE;
     private static final Range ALL = Range.of(KeyRange.ALL);
 
+    /** After it has scanned one key, a small budget lets no range use the index. */
+    private static final Range FIRST = Range.of(KeyRange.of(Key.of("a")));
+
     /** One-byte key, one-byte value. */
     private static final long PAIR = 258;
 
@@ -45,10 +48,7 @@ final class ResultBudgetTest {
                 ResultBudget budget =
                         random.nextBoolean()
                                 ? ResultBudget.none()
-                                : new ResultBudget(
-                                        random.nextInt(2000),
-                                        random.nextInt(8),
-                                        random.nextInt(20));
+                                : new ResultBudget(random.nextInt(2000), random.nextInt(20));
                 Result expected = full.apply(command, QUOTA);
                 Result actual = limited.apply(command, QUOTA, budget);
                 if (budget.isExceeded()) {
@@ -98,20 +98,18 @@ final class ResultBudgetTest {
     @Test
     void operationsShareInclusiveLimits() {
         Txn txn = txn(ALL, txn(ALL), new DeleteRange(KeyRange.ALL, true));
-        assertThat(exceeds(txn, new ResultBudget(9 * PAIR, ANY, ANY))).isFalse();
-        assertThat(exceeds(txn, new ResultBudget(9 * PAIR - 1, ANY, ANY))).isTrue();
+        assertThat(exceeds(txn, new ResultBudget(9 * PAIR, ANY))).isFalse();
+        assertThat(exceeds(txn, new ResultBudget(9 * PAIR - 1, ANY))).isTrue();
         long payload = 9 * (PAIR - SizeAccounting.OVERHEAD);
         assertThat(exceeds(txn, ResultBudget.unlimited().limitPayload(payload))).isFalse();
         assertThat(exceeds(txn, ResultBudget.unlimited().limitPayload(payload - 1))).isTrue();
-        assertThat(exceeds(txn, new ResultBudget(ANY, 9, ANY))).isFalse();
-        assertThat(exceeds(txn, new ResultBudget(ANY, 8, ANY))).isTrue();
     }
 
     @Test
     void countOnlyRangeIsBoundedByScannedKeys() {
-        Txn txn = txn(put("a", "2"), ALL.withCountOnly(), ALL.withCountOnly());
-        assertThat(exceeds(txn, new ResultBudget(0, 0, 6))).isFalse();
-        assertThat(exceeds(txn, new ResultBudget(0, 0, 5))).isTrue();
+        Txn txn = txn(put("a", "2"), FIRST, ALL.withCountOnly(), ALL.withCountOnly());
+        assertThat(exceeds(txn, new ResultBudget(PAIR, 7))).isFalse();
+        assertThat(exceeds(txn, new ResultBudget(PAIR, 6))).isTrue();
     }
 
     /** Members collect garbage at different times, and must cache the same responses. */
@@ -127,10 +125,17 @@ final class ResultBudgetTest {
                 StoreFixtures.collectAllGarbage(store);
             }
 
-            for (int scannedMax : List.of(1, 2)) {
-                ResultBudget budget = new ResultBudget(ANY, ANY, scannedMax);
-                Result _ = store.apply(txn(put("c", "2"), ALL.withCountOnly()), ANY, budget);
-                assertThat(budget.isExceeded()).isEqualTo(scannedMax == 1);
+            for (int scannedMax : List.of(2, 3)) {
+                ResultBudget budget = new ResultBudget(ANY, scannedMax);
+                Result _ =
+                        store.apply(
+                                txn(
+                                        put("c", "2"),
+                                        Range.of(KeyRange.of(Key.of("c"))),
+                                        ALL.withCountOnly()),
+                                ANY,
+                                budget);
+                assertThat(budget.isExceeded()).isEqualTo(scannedMax == 2);
             }
         }
     }
@@ -138,8 +143,8 @@ final class ResultBudgetTest {
     @Test
     void sortedRangeCountsOnlyWhatItReturns() {
         Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD));
-        assertThat(exceeds(txn(sorted.limit(1)), new ResultBudget(PAIR, ANY, ANY))).isFalse();
-        assertThat(exceeds(txn(sorted), new ResultBudget(PAIR, ANY, ANY))).isTrue();
+        assertThat(exceeds(txn(sorted.limit(1)), new ResultBudget(PAIR, ANY))).isFalse();
+        assertThat(exceeds(txn(sorted), new ResultBudget(PAIR, ANY))).isTrue();
     }
 
     @Test
@@ -160,22 +165,9 @@ final class ResultBudgetTest {
     }
 
     @Test
-    void sortedRangeStopsCollectingAtTheLimitOnKeys() {
-        Range sorted = ALL.sort(new Range.Sort(Range.Order.DESCENDING, Range.Target.MOD));
-        ResultBudget budget = new ResultBudget(ANY, 2, ANY);
-        Result _ = threeKeys().range(sorted, budget);
-        assertThat(budget.isExceeded()).isTrue();
-        assertThat(budget.keys()).as("pairs that were sorted and then counted").isZero();
-
-        ResultBudget enough = new ResultBudget(ANY, 2, ANY);
-        Result _ = threeKeys().range(sorted.limit(2), enough);
-        assertThat(enough.isExceeded()).isFalse();
-    }
-
-    @Test
     void budgetAppliesToReads() {
-        ResultBudget ofRange = new ResultBudget(2 * PAIR, ANY, ANY);
-        ResultBudget ofTxn = new ResultBudget(5 * PAIR, ANY, ANY);
+        ResultBudget ofRange = new ResultBudget(2 * PAIR, ANY);
+        ResultBudget ofTxn = new ResultBudget(5 * PAIR, ANY);
         Result _ = threeKeys().range(ALL, ofRange);
         Result _ = threeKeys().txn(txn(ALL, ALL), ofTxn);
         assertThat(ofRange.isExceeded()).isTrue();

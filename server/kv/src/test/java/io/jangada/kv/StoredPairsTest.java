@@ -287,6 +287,6 @@ final class StoredPairsTest {
             packed.add(new PackedVersions.Numbers(revision, revision, revision, 1, 0, 40, 1024));
         }
 
-        assertThat(packed.encodedBytes()).isLessThanOrEqualTo(15L * packed.size());
+        assertThat(packed.heapBytes()).isLessThanOrEqualTo(16L * packed.size());
     }
 }

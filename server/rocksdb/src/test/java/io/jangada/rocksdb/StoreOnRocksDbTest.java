@@ -121,7 +121,7 @@ final class StoreOnRocksDbTest {
                 assertSame(disk.apply(command, QUOTA, streaming()), heap.apply(command, QUOTA));
                 assertThat(disk.bytes()).isEqualTo(heap.bytes());
                 Range range = range(heap.revision());
-                Result cached = disk.tryRange(range, streaming());
+                Result cached = disk.read(range, streaming(), false);
                 assertSame(cached == null ? disk.range(range) : cached, heap.range(range));
                 if (random.nextInt(5) == 0) {
                     WriteBatch applied = new WriteBatch();

@@ -3,7 +3,6 @@ package io.jangada.kv.store;
 import static java.util.Objects.requireNonNull;
 
 import io.jangada.kv.KeyVersion;
-import io.jangada.kv.Result;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
@@ -43,7 +42,6 @@ public final class ResultBudget {
     private static final long KEPT_BYTES_STEP = 64 << 10;
 
     private final long bytesMax;
-    private final long keysMax;
     private final long scannedMax;
 
     private long bytes;
@@ -60,7 +58,6 @@ public final class ResultBudget {
     private long keysInPasses;
     private boolean forCommand;
     private boolean exceedsOnCorruption;
-    private boolean exemptsIndexedKeys;
     private @Nullable LongPredicate reserveKeys;
     private long reservedKeyBytes;
 
@@ -71,27 +68,21 @@ public final class ResultBudget {
     private final List<RevisionPin> pins = new ArrayList<>(0);
 
     /**
-     * Creates a budget with three inclusive limits, none of which may be negative.
+     * Creates a budget with two inclusive limits, neither of which may be negative.
      *
      * @param bytesMax the size of the result, as {@code StoredPairs.bytesOf} counts it
-     * @param keysMax the key-value pairs in the result
      * @param scannedMax the keys that all ranges together may visit, whether or not they return
-     *     them; a deleted key counts until its tombstone is compacted
+     *     them; a deleted key counts until its tombstone is compacted, unless the range {@linkplain
+     *     #tryUseIndex uses the index}
      */
-    public ResultBudget(long bytesMax, long keysMax, long scannedMax) {
-        if (bytesMax < 0 || keysMax < 0 || scannedMax < 0) {
-            throw new IllegalArgumentException(
-                    "limits must not be negative, were bytesMax %d, keysMax %d, scannedMax %d"
-                            .formatted(bytesMax, keysMax, scannedMax));
-        }
-        this.bytesMax = bytesMax;
-        this.keysMax = keysMax;
-        this.scannedMax = scannedMax;
+    public ResultBudget(long bytesMax, long scannedMax) {
+        this.bytesMax = requireNotNegative("bytesMax", bytesMax);
+        this.scannedMax = requireNotNegative("scannedMax", scannedMax);
     }
 
     /** Returns a budget that no result exceeds. */
     public static ResultBudget unlimited() {
-        return new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+        return new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE);
     }
 
     /**
@@ -99,7 +90,7 @@ public final class ResultBudget {
      * stays so, and may therefore serve one command after another.
      */
     public static ResultBudget none() {
-        ResultBudget none = new ResultBudget(0, 0, 0);
+        ResultBudget none = new ResultBudget(0, 0);
         none.exceeded = true;
         return none;
     }
@@ -192,17 +183,6 @@ public final class ResultBudget {
         return this;
     }
 
-    /**
-     * Lets a store on disk count and skip keys with its index although {@code scannedMax} is
-     * limited, at the current revision and at one other. Only the live keys that a range then
-     * visits count as scanned. Once they exceed 1/128 of the limit, later ranges count all their
-     * keys. Returns this budget.
-     */
-    public ResultBudget exemptIndexedKeys() {
-        exemptsIndexedKeys = true;
-        return this;
-    }
-
     /** Returns whether a limit was passed, which leaves the result incomplete. */
     public boolean isExceeded() {
         return exceeded;
@@ -211,11 +191,6 @@ public final class ResultBudget {
     /** Returns whether the limit that was passed is that of {@link #limitSortedKeys}. */
     public boolean isSortLimitExceeded() {
         return sortLimitExceeded;
-    }
-
-    /** Returns how many key-value pairs were counted so far. */
-    public long keys() {
-        return keys;
     }
 
     // The store calls the following methods while it builds the result.
@@ -248,8 +223,7 @@ public final class ResultBudget {
         }
         return !exceeded
                 && (scannedMax == Long.MAX_VALUE
-                        || (exemptsIndexedKeys
-                                && scanned <= scannedMax / HEADS_PER_INDEXED_KEY
+                        || (scanned <= scannedMax / HEADS_PER_INDEXED_KEY
                                 && (revision <= 0 || revision == indexedRevision)));
     }
 
@@ -276,11 +250,6 @@ public final class ResultBudget {
     /** Counts one pair of the result; returns false if the result has no room for it. */
     public boolean tryAdd(KeyVersion pair, boolean keyOnly) {
         return tryAdd(pair.key().size(), keyOnly ? 0 : pair.valueSize());
-    }
-
-    /** Ends a scan early that is certain to add {@code pairs} once it has sorted them. */
-    public void requireRoomFor(long pairs) {
-        exceeded |= pairs > keysMax - keys;
     }
 
     /** Whether a range may sort this many pairs at once. */
@@ -331,10 +300,7 @@ public final class ResultBudget {
     private boolean add(long pairs, long cost) {
         bytes += cost;
         keys += pairs;
-        exceeded |=
-                bytes > bytesMax
-                        || keys > keysMax
-                        || bytes - keys * SizeAccounting.OVERHEAD > payloadBytesMax;
+        exceeded |= bytes > bytesMax || bytes - keys * SizeAccounting.OVERHEAD > payloadBytesMax;
         return !exceeded;
     }
 
@@ -348,14 +314,6 @@ public final class ResultBudget {
         return isStreaming() && keys > rescanKeys;
     }
 
-    /**
-     * The heap that a list which starts now may take for its keys without asking: the inline size
-     * for the first list of a read, and otherwise 0.
-     */
-    public long freeKeyBytes() {
-        return !forCommand && keys == 0 ? inlineBytes : 0;
-    }
-
     public void addPin(RevisionPin pin) {
         pins.add(pin);
     }
@@ -363,33 +321,6 @@ public final class ResultBudget {
     /** Call this if the command or the read throws, and so returns no result to be released. */
     public void closePins() {
         pins.forEach(RevisionPin::close);
-    }
-
-    /**
-     * Builds a read's result. If that throws, the budget is as before and no new pin stays open.
-     */
-    public Result rollBackOnFailure(Supplier<Result> request) {
-        long bytesBefore = bytes;
-        long keysBefore = keys;
-        long scannedBefore = scanned;
-        long sortedBefore = sortedKeys;
-        long inPassesBefore = keysInPasses;
-        boolean exceededBefore = exceeded;
-        boolean sortExceededBefore = sortLimitExceeded;
-        pins.clear();
-        try {
-            return request.get();
-        } catch (RuntimeException failure) {
-            bytes = bytesBefore;
-            keys = keysBefore;
-            scanned = scannedBefore;
-            sortedKeys = sortedBefore;
-            keysInPasses = inPassesBefore;
-            exceeded = exceededBefore;
-            sortLimitExceeded = sortExceededBefore;
-            closePins();
-            throw failure;
-        }
     }
 
     /** Counts one key that a range visits; returns false if the range has to stop. */

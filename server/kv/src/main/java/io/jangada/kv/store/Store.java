@@ -6,6 +6,7 @@ import io.jangada.kv.Command;
 import io.jangada.kv.Histories;
 import io.jangada.kv.Key;
 import io.jangada.kv.Lease;
+import io.jangada.kv.Operation;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.RequestValidator;
@@ -22,6 +23,7 @@ import io.jangada.kv.internal.command.LeaseTable;
 import io.jangada.kv.internal.command.QueryExecutor;
 import io.jangada.kv.internal.command.RevisionImporter;
 import io.jangada.kv.internal.disk.StoredPairs;
+import io.jangada.kv.internal.disk.VersionReader;
 import io.jangada.kv.internal.disk.VersionStorage;
 import io.jangada.kv.internal.mvcc.RevisionPin;
 import io.jangada.kv.internal.mvcc.SizeAccounting;
@@ -233,19 +235,6 @@ public final class Store {
     }
 
     /**
-     * Reads as {@link #range(Range, ResultBudget)} does, but returns null where that would wait for
-     * the disk. The budget is then unchanged.
-     */
-    public @Nullable Result tryRange(Range range, ResultBudget budget) {
-        try {
-            return budget.rollBackOnFailure(
-                    () -> queries.range(storage.cachedReader(), range, budget));
-        } catch (NotCachedException onDisk) {
-            return null;
-        }
-    }
-
-    /**
      * Executes a read-only transaction at a single revision.
      *
      * @throws IllegalArgumentException if it is not {@link Txn#isReadOnly() read-only}
@@ -259,16 +248,19 @@ public final class Store {
      * budget is exceeded afterwards.
      */
     public Result txn(Txn txn, ResultBudget budget) {
-        return budget.rollBackOnFailure(() -> queries.txn(storage.reader(), txn, budget));
+        return queries.txn(storage.reader(), txn, budget);
     }
 
     /**
-     * Reads as {@link #txn(Txn, ResultBudget)} does, but returns null where that would wait for the
-     * disk. The budget is then unchanged.
+     * Reads a range or a read-only transaction within {@code budget}. Unless {@code mayWait}, it
+     * returns null where it would wait for the disk, and another attempt needs a new budget.
      */
-    public @Nullable Result tryTxn(Txn txn, ResultBudget budget) {
+    public @Nullable Result read(Operation read, ResultBudget budget, boolean mayWait) {
+        VersionReader reader = mayWait ? storage.reader() : storage.cachedReader();
         try {
-            return budget.rollBackOnFailure(() -> queries.txn(storage.cachedReader(), txn, budget));
+            return read instanceof Txn txn
+                    ? queries.txn(reader, txn, budget)
+                    : queries.range(reader, (Range) read, budget);
         } catch (NotCachedException onDisk) {
             return null;
         }

@@ -111,11 +111,6 @@ public final class StoreSnapshot implements VersionSource {
         return state.header;
     }
 
-    /** Whether the store {@link Store#isFull was full} when the snapshot was taken. */
-    public boolean isFull() {
-        return state.header.full();
-    }
-
     /** The leases in the snapshot, ordered by id. */
     public List<Lease> leases() {
         return state.leases;

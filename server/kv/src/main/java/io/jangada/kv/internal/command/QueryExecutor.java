@@ -53,6 +53,9 @@ public record QueryExecutor(StoreHistory history) {
                         : plan.run(
                                 operation -> read(reader, operation, now, budget), () -> current);
             }
+        } catch (RuntimeException failure) {
+            budget.closePins(); // Those of the earlier ranges.
+            throw failure;
         }
     }
 

@@ -36,14 +36,8 @@ public final class PairCollector {
     /** The scan that finds the versions. */
     private final RangeScan scan;
 
-    /** The heap in which a streamed list keeps its keys, which saves a second scan. */
-    private final long keyBytesMax;
-
-    /** Whether the budget's owner may grant more heap for them. */
-    private final boolean asksForKeyBytes;
-
-    /** Whether the versions move to {@link #keys} once the result is streamed. */
-    private boolean packsKeys;
+    /** Whether a streamed list asks the budget for the heap of its keys, which saves a scan. */
+    private boolean keepsKeys;
 
     /** Both are null once the versions are only counted. */
     private @Nullable VersionList list;
@@ -63,11 +57,7 @@ public final class PairCollector {
         this.budget = budget;
         this.keysOnly = scan.range().keysOnly();
         this.scan = scan;
-        boolean scans = !scan.range().keyRange().isSingleKey();
-        this.keyBytesMax =
-                scans ? Math.min(budget.freeKeyBytes(), reader.memory().readAheadBytes()) : 0;
-        this.asksForKeyBytes = scans && budget.mayKeepKeys();
-        this.packsKeys = asksForKeyBytes || keyBytesMax > 0;
+        this.keepsKeys = !scan.range().keyRange().isSingleKey() && budget.mayKeepKeys();
         this.counted = new PairSizes(keysOnly);
         this.candidates = new PairSizes(keysOnly);
         this.list = new VersionList(reader);
@@ -76,7 +66,7 @@ public final class PairCollector {
     /** Adds a pair that the budget has counted. */
     public void add(KeyVersion version) {
         counted.add(Numbers.of((StoredVersion) version));
-        if (packsKeys && budget.isStreaming()) {
+        if (keepsKeys && budget.isStreaming()) {
             pack((StoredVersion) version);
         } else if (budget.isRescanning()) {
             list = null;
@@ -88,9 +78,8 @@ public final class PairCollector {
     private void pack(StoredVersion version) {
         PackedKeys packed = keys == null ? packList() : keys;
         packed.add(version);
-        boolean isFree = packed.heapBytes() <= keyBytesMax && !budget.isRescanning();
-        packsKeys = isFree || (asksForKeyBytes && budget.tryKeepKeys(packed.heapBytes()));
-        keys = packsKeys ? packed : null;
+        keepsKeys = budget.tryKeepKeys(packed.heapBytes());
+        keys = keepsKeys ? packed : null;
     }
 
     private PackedKeys packList() {
@@ -192,7 +181,11 @@ public final class PairCollector {
         if (keys != null) {
             return keys;
         }
-        boolean keepsKeys = list != null && list.holdsAtMost(keyBytesMax);
+        keepsKeys =
+                keepsKeys
+                        && list != null
+                        && list.holdsAtMost(reader.memory().readAheadBytes())
+                        && budget.tryKeepKeys(list.heapBytes());
         if (list == null || (!keepsKeys && count() > LOOKUPS_MAX && scan.yieldsAdjacentKeys())) {
             return new RescannedVersions(pages(pinned), count(), pinned, pin);
         }

@@ -20,9 +20,6 @@ import java.util.List;
  * by one thread.
  */
 public final class VersionsBeforeCompaction {
-    private static final Comparator<KeyVersion> ORDER =
-            Comparator.comparingLong(KeyVersion::modRevision).thenComparing(KeyVersion::key);
-
     private final VersionReader reader;
     private final long compactRevision;
     private final boolean hasGarbage;
@@ -57,7 +54,7 @@ public final class VersionsBeforeCompaction {
                     nextStored = nextRetained()) {
                 puts.add(nextStored);
             }
-            puts.sort(ORDER);
+            puts.sort(Comparator.comparing(KeyVersion::key));
             sorted = puts.iterator();
         }
         return sorted.hasNext() ? sorted.next() : null;

@@ -23,7 +23,7 @@ public abstract class PackedList<T> {
     /** The items after the last whole block. */
     private final List<T> tail = new ArrayList<>();
 
-    private long encodedBytes;
+    private long blockBytes;
 
     /** The block that was read last, as most reads are sequential. */
     private volatile @Nullable Block<T> decoded;
@@ -38,7 +38,7 @@ public abstract class PackedList<T> {
             RecordOutput out = new RecordOutput(32 * BLOCK_SIZE);
             encode(tail, out);
             blocks.add(out.toArray());
-            encodedBytes += out.size();
+            blockBytes += out.size() + BLOCK_OVERHEAD_BYTES;
             tail.clear();
         }
     }
@@ -65,12 +65,8 @@ public abstract class PackedList<T> {
         return block.items.get(index % BLOCK_SIZE);
     }
 
-    public long encodedBytes() {
-        return encodedBytes;
-    }
-
     /** The heap that the whole blocks take. */
     long blockBytes() {
-        return encodedBytes + blocks.size() * BLOCK_OVERHEAD_BYTES;
+        return blockBytes;
     }
 }

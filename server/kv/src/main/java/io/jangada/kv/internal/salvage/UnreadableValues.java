@@ -7,6 +7,7 @@ import io.jangada.kv.Value;
 import io.jangada.kv.engine.EngineException;
 import io.jangada.kv.internal.disk.KeyVersions;
 import io.jangada.kv.internal.disk.VersionStorage;
+import io.jangada.kv.internal.mvcc.SizeAccounting;
 import io.jangada.kv.internal.record.StoredVersion;
 import io.jangada.kv.store.Store;
 
@@ -22,9 +23,6 @@ import java.util.List;
  * table of keys is corrupt too.
  */
 public final class UnreadableValues {
-    /** What checking a version costs besides its bytes. */
-    private static final int VERSION_BYTES = 256;
-
     /** The value of {@code size} bytes that {@code revision} gave to {@code key}. */
     public record ValueId(Key key, long revision, int size) {}
 
@@ -69,9 +67,9 @@ public final class UnreadableValues {
                 if (!isReadable((StoredVersion) version) && isUnreadable(id)) {
                     found.add(id);
                 }
-                done += (long) VERSION_BYTES + key.size() + id.size();
+                done += SizeAccounting.cost(version);
             }
-            done += VERSION_BYTES;
+            done += SizeAccounting.OVERHEAD;
         }
         nextKey = null;
         return found;

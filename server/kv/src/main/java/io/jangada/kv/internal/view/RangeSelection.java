@@ -107,7 +107,6 @@ final class RangeSelection {
         }
         matches++;
         if (!byKey) {
-            budget.requireRoomFor(Math.min(matches, limit));
             pairs.addCandidate(live);
             if (pairs.size() >= 2L * limit + SORT_BATCH) {
                 pairs.sortAndLimit(range.sort(), limit);

@@ -138,21 +138,13 @@ final class KvRead extends LinearizableRead {
     /** The few threads for scans bound what their keys take, so a scan need not wait for that. */
     private @Nullable Result executeCharged(Store store, ResultBudget budget, boolean mayBlock) {
         if (singleKeys) {
-            return execute(store, budget, mayBlock);
+            return store.read(operation, budget, mayBlock);
         }
         try (Reservation keys = call.memory().client().newReservation(MemoryKind.RESPONSES)) {
             keys.forceResize(ResultBudgets.UNRESERVED_KEYS * INDEX_BYTES_PER_KEY);
             budget.keepKeysWhile(bytes -> bytes <= keys.bytes() || keys.tryResizeSpare(bytes));
-            return execute(store, budget, mayBlock);
+            return store.read(operation, budget, mayBlock);
         }
-    }
-
-    private @Nullable Result execute(Store store, ResultBudget budget, boolean mayBlock) {
-        if (operation instanceof Txn txn) {
-            return mayBlock ? store.txn(txn, budget) : store.tryTxn(txn, budget);
-        }
-        Range range = (Range) operation;
-        return mayBlock ? store.range(range, budget) : store.tryRange(range, budget);
     }
 
     private void allowLargerSort() {

@@ -39,12 +39,11 @@ public final class ResultBudgets {
                 .rescanAbove(Math.min(keys, UNRESERVED_KEYS))
                 .limitSortedKeys(keys)
                 .sortInPasses()
-                .exemptIndexedKeys()
                 .exceedOnCorruption();
     }
 
     private static ResultBudget streaming(long scannedMax) {
-        return new ResultBudget(Long.MAX_VALUE, Long.MAX_VALUE, scannedMax)
+        return new ResultBudget(Long.MAX_VALUE, scannedMax)
                 .streamAbove(INLINE_BYTES_MAX)
                 .rescanAbove(UNRESERVED_KEYS)
                 .limitPayload(StreamedMessage.BYTES_MAX);

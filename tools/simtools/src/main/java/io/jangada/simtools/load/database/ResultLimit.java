@@ -23,7 +23,7 @@ record ResultLimit(long bytesMax) {
     }
 
     ResultBudget newBudget() {
-        return new ResultBudget(bytesMax, Long.MAX_VALUE, Long.MAX_VALUE);
+        return new ResultBudget(bytesMax, Long.MAX_VALUE);
     }
 
     /**
