@@ -16,7 +16,6 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -53,7 +52,7 @@ public final class AuthStore {
         public static final State INITIAL = new State(false, 1, new TreeMap<>(), new TreeMap<>());
     }
 
-    private record PermittedRanges(KeyRangeSet toRead, KeyRangeSet toWrite) {
+    record PermittedRanges(KeyRangeSet toRead, KeyRangeSet toWrite) {
         static final PermittedRanges NONE = of(List.of());
 
         static PermittedRanges of(List<Permission> granted) {
@@ -186,10 +185,6 @@ public final class AuthStore {
         return checkCaller(current, caller);
     }
 
-    @Nullable Refusal checkRead(Caller caller, KeyRange keyRange) {
-        return check(caller, allowed -> allowed.toRead.covers(keyRange));
-    }
-
     List<KeyRange> readableParts(Caller caller, KeyRange keyRange) {
         IndexedState now = current;
         if (checkCaller(now, caller) != null) {
@@ -199,26 +194,14 @@ public final class AuthStore {
         return allowed == null ? List.of(keyRange) : allowed.toRead.partsOf(keyRange);
     }
 
-    @Nullable Refusal checkWrite(Caller caller, KeyRange keyRange) {
-        return check(caller, allowed -> allowed.toWrite.covers(keyRange));
-    }
-
-    /** Checks a sorted set of keys, given as in {@link KeyRangeSet#coversAll}. */
-    @Nullable Refusal checkReadAll(Caller caller, Function<Key, @Nullable Key> ceiling) {
-        return check(caller, allowed -> allowed.toRead.coversAll(ceiling));
-    }
-
-    @Nullable Refusal checkWriteAll(Caller caller, Function<Key, @Nullable Key> ceiling) {
-        return check(caller, allowed -> allowed.toWrite.coversAll(ceiling));
-    }
-
-    private @Nullable Refusal check(Caller caller, Predicate<PermittedRanges> permits) {
+    /** A caller who is not authenticated has no ranges, and is refused if it needs one. */
+    @Nullable Refusal check(Caller caller, Predicate<PermittedRanges> permits) {
         IndexedState now = current;
-        Refusal unauthenticated = checkCaller(now, caller);
-        PermittedRanges allowed = now.rangesOf(caller);
-        return unauthenticated != null || allowed == null || permits.test(allowed)
-                ? unauthenticated
-                : Refusal.PERMISSION_DENIED;
+        Refusal refusal = checkCaller(now, caller);
+        PermittedRanges allowed = refusal == null ? now.rangesOf(caller) : PermittedRanges.NONE;
+        return allowed == null || permits.test(allowed)
+                ? null
+                : Objects.requireNonNullElse(refusal, Refusal.PERMISSION_DENIED);
     }
 
     private static @Nullable Refusal checkCaller(IndexedState now, Caller caller) {

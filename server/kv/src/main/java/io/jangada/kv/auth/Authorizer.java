@@ -16,6 +16,7 @@ import io.jangada.kv.Put;
 import io.jangada.kv.Range;
 import io.jangada.kv.Refusal;
 import io.jangada.kv.Txn;
+import io.jangada.kv.auth.AuthStore.PermittedRanges;
 import io.jangada.kv.store.Store;
 
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Authorizes requests against the current users and roles. Each check returns null if the request
@@ -49,9 +52,7 @@ public final class Authorizer {
             return null;
         }
         return switch (command) {
-            case Put put -> checkOperation(caller, put, store);
-            case DeleteRange delete -> checkOperation(caller, delete, store);
-            case Txn txn -> checkOperation(caller, txn, store);
+            case Put _, DeleteRange _, Txn _ -> checkOperation(caller, (Operation) command, store);
             case LeaseRevoke revoke when revoke.keeper() == 0 ->
                     checkLeaseWrite(caller, revoke.id(), store);
             case LeaseGrant _ -> authStore.get().checkCaller(caller);
@@ -69,60 +70,44 @@ public final class Authorizer {
 
     /** Checks a read, or one operation of a transaction. */
     public @Nullable Refusal checkOperation(Caller caller, Operation operation, Store store) {
-        return isEnabled() ? checkOperation(caller, operation, store, new TreeSet<>()) : null;
+        return authStore
+                .get()
+                .check(caller, allowed -> permits(allowed, operation, store, new TreeSet<>()));
     }
 
     /** A transaction can name one lease in thousands of puts; each lease is checked once. */
-    private @Nullable Refusal checkOperation(
-            Caller caller, Operation operation, Store store, Set<Long> checkedLeases) {
+    private static boolean permits(
+            PermittedRanges allowed, Operation operation, Store store, Set<Long> checkedLeases) {
         return switch (operation) {
-            case Range range -> authStore.get().checkRead(caller, range.keyRange());
-            case Put put -> {
-                Refusal refusal = authStore.get().checkWrite(caller, KeyRange.of(put.key()));
-                if (refusal == null && put.prevKv()) {
-                    refusal = authStore.get().checkRead(caller, KeyRange.of(put.key()));
-                }
-                yield refusal != null || put.lease() == 0 || !checkedLeases.add(put.lease())
-                        ? refusal
-                        : checkLeaseWrite(caller, put.lease(), store);
-            }
-            case DeleteRange delete -> {
-                Refusal refusal = authStore.get().checkWrite(caller, delete.keyRange());
-                yield refusal != null || !delete.prevKv()
-                        ? refusal
-                        : authStore.get().checkRead(caller, delete.keyRange());
-            }
-            case Txn txn -> {
-                for (Compare compare : txn.compares()) {
-                    Refusal refusal = authStore.get().checkRead(caller, compare.keyRange());
-                    if (refusal != null) {
-                        yield refusal;
-                    }
-                }
-                Refusal refusal = check(caller, txn.success(), store, checkedLeases);
-                yield refusal != null
-                        ? refusal
-                        : check(caller, txn.failure(), store, checkedLeases);
-            }
+            case Range range -> allowed.toRead().covers(range.keyRange());
+            case Put put ->
+                    permitsWrite(allowed, KeyRange.of(put.key()), put.prevKv())
+                            && (put.lease() == 0
+                                    || !checkedLeases.add(put.lease())
+                                    || hasKeysOf(put.lease(), allowed.toWrite(), store));
+            case DeleteRange delete -> permitsWrite(allowed, delete.keyRange(), delete.prevKv());
+            case Txn txn ->
+                    txn.compares().stream()
+                                    .map(Compare::keyRange)
+                                    .allMatch(allowed.toRead()::covers)
+                            && Stream.concat(txn.success().stream(), txn.failure().stream())
+                                    .allMatch(each -> permits(allowed, each, store, checkedLeases));
         };
     }
 
-    private @Nullable Refusal check(
-            Caller caller, List<Operation> operations, Store store, Set<Long> checkedLeases) {
-        for (Operation each : operations) {
-            Refusal refusal = checkOperation(caller, each, store, checkedLeases);
-            if (refusal != null) {
-                return refusal;
-            }
-        }
-        return null;
+    private static boolean permitsWrite(PermittedRanges allowed, KeyRange keys, boolean reads) {
+        return allowed.toWrite().covers(keys) && (!reads || allowed.toRead().covers(keys));
+    }
+
+    private static boolean hasKeysOf(long lease, KeyRangeSet allowed, Store store) {
+        return allowed.coversAll(from -> store.nextLeasedKey(lease, from));
     }
 
     /**
      * Checks a lease renewal or revocation, which needs write permission on all the lease's keys.
      */
     public @Nullable Refusal checkLeaseWrite(Caller caller, long lease, Store store) {
-        return authStore.get().checkWriteAll(caller, from -> store.nextLeasedKey(lease, from));
+        return checkLeases(caller, allowed -> hasKeysOf(lease, allowed.toWrite(), store));
     }
 
     /**
@@ -130,14 +115,14 @@ public final class Authorizer {
      * the caller.
      */
     public @Nullable Refusal checkLeaseRead(Caller caller, Collection<Long> leases, Store store) {
-        AuthStore auth = authStore.get();
-        Refusal refusal = auth.checkCaller(caller);
-        for (long lease : leases) {
-            if (refusal == null) {
-                refusal = auth.checkReadAll(caller, from -> store.nextLeasedKey(lease, from));
-            }
-        }
-        return refusal;
+        return checkLeases(
+                caller,
+                allowed -> leases.stream().allMatch(id -> hasKeysOf(id, allowed.toRead(), store)));
+    }
+
+    private @Nullable Refusal checkLeases(Caller caller, Predicate<PermittedRanges> permits) {
+        Refusal refusal = authStore.get().checkCaller(caller);
+        return refusal != null ? refusal : authStore.get().check(caller, permits);
     }
 
     /** Returns the parts of {@code keyRange} that the caller may read, sorted and disjoint. */
@@ -152,7 +137,7 @@ public final class Authorizer {
 
     /** Checks the creation of a watch on {@code keyRange}. */
     public @Nullable Refusal checkWatch(Caller caller, KeyRange keyRange) {
-        return authStore.get().checkRead(caller, keyRange);
+        return authStore.get().check(caller, allowed -> allowed.toRead().covers(keyRange));
     }
 
     /**
