@@ -117,14 +117,7 @@ public final class LockProtocol {
     public Step start() {
         phase = Phase.CREATING;
         claimedAsOldest = false;
-        Put put =
-                new Put(
-                        key,
-                        Objects.requireNonNullElse(value, Value.EMPTY),
-                        lease,
-                        false,
-                        false,
-                        false);
+        Put put = put(Objects.requireNonNullElse(value, Value.EMPTY));
         return new Write(new Txn(List.of(createdAt(0)), List.of(put), List.of(readKey())));
     }
 
@@ -151,15 +144,14 @@ public final class LockProtocol {
 
     private Step claim(@Nullable Value newValue) {
         phase = Phase.CLAIMING;
-        Put put =
-                new Put(
-                        key,
-                        Objects.requireNonNullElse(newValue, Value.EMPTY),
-                        lease,
-                        false,
-                        newValue == null,
-                        false);
+        Put put = put(newValue);
         return new Write(new Txn(List.of(createdAt(createRevision)), List.of(put), List.of()));
+    }
+
+    /** Null keeps the key's value. */
+    private Put put(@Nullable Value newValue) {
+        Value written = Objects.requireNonNullElse(newValue, Value.EMPTY);
+        return new Put(key, written, lease, false, newValue == null, false);
     }
 
     /**

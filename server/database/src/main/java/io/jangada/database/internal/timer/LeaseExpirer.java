@@ -360,8 +360,10 @@ public final class LeaseExpirer {
         long token = ownerToken;
         Consumer<Boolean> onEnded =
                 succeeded -> {
-                    // After a failure, the next batch waits for the next tick.
-                    if (ownerToken == token && --revocationsInFlight == 0 && succeeded) {
+                    // One half is applied while the other commits. A failure starts no batch.
+                    if (ownerToken == token
+                            && --revocationsInFlight <= REVOCATIONS_MAX / 2
+                            && succeeded) {
                         revokeBatch();
                     }
                 };

@@ -739,7 +739,7 @@ class LeaseExpirerTest {
         one.holdsProposals = true;
         one.tickUntil(1_011);
         assertThat(one.held).hasSize(1_000);
-        for (int i = 0; i < 1_000; i++) {
+        for (int i = 0; i < 500; i++) {
             one.held.remove().run();
         }
         assertThat(one.held).hasSize(1_000);
