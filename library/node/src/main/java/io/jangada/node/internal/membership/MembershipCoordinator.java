@@ -37,8 +37,6 @@ public final class MembershipCoordinator {
     private final ProtocolRunner runner;
     private final Raft raft;
 
-    private final RemovedMemberGuard removedMembers;
-
     private final VersionTracker versions;
 
     /** The members that this leader has warned of, because they cannot read its snapshot. */
@@ -57,8 +55,8 @@ public final class MembershipCoordinator {
                         config.requestTimeout(),
                         (to, message) -> member.sender().send(to, message, List.of()),
                         change -> runner.step(new ProtocolInput.ChangeSubmitted(change)));
-        this.removedMembers = new RemovedMemberGuard(state, member.inbox()::publishRemoved);
-        this.tracker = new MembershipTracker(member, removedMembers, changes::onCommitted);
+        this.tracker = new MembershipTracker(member, changes::onCommitted);
+        member.inbox().findRemovedWith(tracker::isRemoved);
         this.versions = versions;
         this.versionRaiser =
                 new ClusterVersionRaiser(
@@ -98,8 +96,7 @@ public final class MembershipCoordinator {
         Set<ServerId> added = next.all();
         added.removeAll(expected.all());
         for (ServerId id : added) {
-            if (!member.transport().hasAddress(id, next)
-                    || removedMembers.isRemoved(id, expected)) {
+            if (!member.transport().hasAddress(id, next) || tracker.isRemoved(id, expected)) {
                 return Refusal.BAD_CONFIGURATION;
             }
         }

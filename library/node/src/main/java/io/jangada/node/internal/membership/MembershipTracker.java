@@ -1,21 +1,28 @@
 package io.jangada.node.internal.membership;
 
+import io.jangada.node.internal.apply.RemovedMembers;
 import io.jangada.node.internal.context.MemberContext;
 import io.jangada.raft.Members;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Status;
 import io.jangada.raft.internal.Raft;
 
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Tracks the cluster configuration. It reports the members to the transport, and notifies the
- * embedder when this member has been removed. Owned by the driver.
+ * Tracks the cluster configuration and its removed ids. It reports the members to the transport,
+ * and notifies the embedder when this member has been removed. Owned by the driver.
  */
 public final class MembershipTracker {
     private final MemberContext<?> context;
-    private final RemovedMemberGuard removedMembers;
     private final Consumer<Members> onCommitted;
+
+    /**
+     * The removals in the committed configurations since the start. The applied state is not
+     * enough, because a restarted member applies its log only once there is a leader.
+     */
+    private volatile RemovedMembers observed = RemovedMembers.NONE;
 
     private Members committed = Members.NONE;
     private Members latest = Members.NONE;
@@ -29,12 +36,8 @@ public final class MembershipTracker {
     private boolean removalReported;
 
     /** {@code onCommitted} receives each configuration that this member sees committed. */
-    MembershipTracker(
-            MemberContext<?> context,
-            RemovedMemberGuard removedMembers,
-            Consumer<Members> onCommitted) {
+    MembershipTracker(MemberContext<?> context, Consumer<Members> onCommitted) {
         this.context = context;
-        this.removedMembers = removedMembers;
         this.onCommitted = onCommitted;
     }
 
@@ -48,10 +51,38 @@ public final class MembershipTracker {
         return !settled || removed;
     }
 
-    /** Precedes the first update. The disk shows the log to be committed up to {@code known}. */
+    /**
+     * Finds the configurations after the core's commit index that are certainly committed. All but
+     * the last one are, since a leader appends one only when the previous one is committed (Raft
+     * thesis §4.1). Precedes the first update.
+     *
+     * @param known the index up to which the disk shows the log to be committed
+     */
     public void start(Raft raft, long known) {
-        committedAtStart = lastCommittedConfiguration(raft, known);
-        replayConfigurations(raft);
+        Status status = raft.status();
+        long last = 0;
+        for (long index = status.commitIndex() + 1; index <= status.durableIndex(); index++) {
+            if (!raft.members(index).equals(raft.members(index - 1))) {
+                markCommittedAtStart(raft, last);
+                last = index;
+            }
+        }
+        // A member learns of its own removal from a peer, and must count as a member until then.
+        if (last <= known && raft.members().all().contains(context.config().self())) {
+            markCommittedAtStart(raft, last);
+        }
+    }
+
+    private void markCommittedAtStart(Raft raft, long index) {
+        if (index > 0) {
+            observe(raft.members(index - 1));
+            committedAtStart = index;
+        }
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // Only the driver changes it.
+    private void observe(Members configuration) {
+        observed = observed.after(configuration.all());
     }
 
     /** Called at each review of the driver. */
@@ -70,43 +101,25 @@ public final class MembershipTracker {
             reportedSettled = settled;
             context.transport().committed(index, settled);
         }
-        removedMembers.update();
         // The delay lets the last messages of this member leave.
         if (removed && now - removedAtNanos >= context.config().core().heartbeat()) {
             reportRemoval("this member was removed from the cluster");
         }
     }
 
-    /**
-     * Returns the index of the last configuration entry after the core's commit index that is
-     * certainly committed, or 0. All but the last one are, since a leader appends a configuration
-     * only when the previous one is committed (Raft thesis §4.1). A member learns of its own
-     * removal from a peer, for which it must still count as a member.
-     */
-    private long lastCommittedConfiguration(Raft raft, long known) {
-        Status status = raft.status();
-        boolean hasSuccessor = false;
-        for (long index = status.durableIndex(); index > status.commitIndex(); index--) {
-            if (!raft.members(index).equals(raft.members(index - 1))) {
-                boolean stays = raft.members(index).all().contains(context.config().self());
-                if (hasSuccessor || (index <= known && stays)) {
-                    return index;
-                }
-                hasSuccessor = true;
-            }
-        }
-        return 0;
+    /** Whether a committed configuration has removed {@code id}. Any thread. */
+    boolean isRemoved(ServerId id) {
+        return isRemoved(id, observed.ids());
     }
 
-    /** Shows the guard the configurations that the log proves to be committed. */
-    private void replayConfigurations(Raft raft) {
-        Members previous = Members.NONE;
-        for (long index = raft.status().commitIndex(); index < committedAtStart; index++) {
-            if (!raft.members(index).equals(previous)) {
-                previous = raft.members(index);
-                removedMembers.onCommitted(previous);
-            }
-        }
+    /** Whether {@code id} was removed, at the latest by the change to {@code current}. */
+    boolean isRemoved(ServerId id, Members current) {
+        return isRemoved(id, observed.after(current.all()).ids());
+    }
+
+    private boolean isRemoved(ServerId id, Set<ServerId> recent) {
+        Set<ServerId> applied = context.applier().state().removedMembers().ids();
+        return recent.contains(id) || applied.contains(id);
     }
 
     private void publish(Members next, long index, Members newest, long now) {
@@ -115,7 +128,7 @@ public final class MembershipTracker {
         }
         if (!next.equals(committed)) {
             committed = next;
-            removedMembers.onCommitted(next);
+            observe(next);
             onCommitted.accept(next);
         }
         latest = newest;

@@ -30,12 +30,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Predicate;
 
 /**
  * The driver's event queue. Control frames and this member's internal events are delivered before
@@ -176,7 +176,7 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
     // What the member publishes for the transport's handshake.
     private volatile VersionSupport versionSupport = VersionSupport.DEFAULT;
     private volatile IntSupplier clusterVersion = () -> ClusterVersion.INITIAL;
-    private volatile Set<ServerId> removedIds = Set.of();
+    private volatile Predicate<ServerId> removedIds = _ -> false;
     private volatile @Nullable PeerCodecs codecs;
     private volatile @Nullable BootGuard bootGuard;
 
@@ -301,8 +301,8 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
         clusterVersion = applied;
     }
 
-    /** Sets the ids for which {@link #isRemoved} is true. The set must not change afterwards. */
-    public void publishRemoved(Set<ServerId> ids) {
+    /** Sets what {@link #isRemoved} asks, on any thread. */
+    public void findRemovedWith(Predicate<ServerId> ids) {
         removedIds = ids;
     }
 
@@ -328,7 +328,7 @@ public final class DriverInbox implements Transport.Receiver, Handshake.Source {
 
     @Override
     public boolean isRemoved(ServerId peer) {
-        return removedIds.contains(peer);
+        return removedIds.test(peer);
     }
 
     @Override
