@@ -82,7 +82,8 @@ public final class AuthStore {
             Map<String, PermittedRanges> byRole,
             Map<String, PermittedRanges> byUser,
             long readRestrictedRevision) {
-        static final IndexedState INITIAL = new IndexedState(State.INITIAL, Map.of(), Map.of(), 0);
+        static final IndexedState INITIAL =
+                new IndexedState(State.INITIAL, new TreeMap<>(), new TreeMap<>(), 0);
 
         /** Indexes another state. A role that has not changed keeps its ranges. */
         IndexedState next(State next, long restrictedRevision) {
