@@ -134,7 +134,7 @@ final class ConnectionDiagnosisTest {
         Client.Builder builder = Client.builder().endpoints(List.of("127.0.0.1:1"));
         Path missing = folder.resolve("ca.crt");
         assertThatThrownBy(() -> builder.caCertificates(missing).build())
-                .hasMessage("the CA certificate " + missing + " does not exist; check the path");
+                .hasMessage("the CA certificate: " + missing + " does not exist");
         assertThatThrownBy(() -> builder.caCertificates(folder).build())
                 .hasMessageContaining("is a directory");
     }

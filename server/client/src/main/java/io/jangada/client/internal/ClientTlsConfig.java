@@ -8,12 +8,12 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.jangada.tls.Demands;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Tls;
+import io.jangada.tls.TlsFile;
 import io.jangada.tls.Trust;
 
 import org.jspecify.annotations.Nullable;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 import javax.net.ssl.SSLSocketFactory;
@@ -61,13 +61,15 @@ public record ClientTlsConfig(
      * @throws IllegalArgumentException if a file cannot be used; the message names it
      */
     public SslContext context() {
-        requireReadable(insecureSkipVerify ? null : caCertificates, "CA certificate");
-        requireReadable(certificate, "client certificate");
-        requireReadable(key, "client key");
+        TlsFile authorities =
+                caCertificates == null ? null : new TlsFile("the CA certificate", caCertificates);
         try {
             SslContextBuilder builder = SslContextBuilder.forClient();
             if (certificate != null && key != null) {
-                builder.keyManager(Identity.of(certificate, key));
+                builder.keyManager(
+                        Identity.of(
+                                new TlsFile("the client certificate", certificate),
+                                new TlsFile("the client key", key)));
             } else if (certificate != null || key != null) {
                 throw new IllegalArgumentException(
                         "a client certificate and its key must be given together; the "
@@ -78,25 +80,12 @@ public record ClientTlsConfig(
                     .trustManager(
                             insecureSkipVerify
                                     ? Trust.insecureTrustAll()
-                                    : Trust.of(caCertificates, null, Demands.NONE))
+                                    : Trust.ofFiles(authorities, null, Demands.NONE))
                     .protocols(Tls.PROTOCOLS)
                     .build();
         } catch (IOException unusable) {
             throw new IllegalArgumentException(unusable.getMessage(), unusable);
         }
-    }
-
-    private static void requireReadable(@Nullable Path file, String description) {
-        if (file == null || (Files.isReadable(file) && !Files.isDirectory(file))) {
-            return;
-        }
-        String problem =
-                Files.notExists(file)
-                        ? "does not exist; check the path"
-                        : Files.isDirectory(file)
-                                ? "is a directory; name the PEM file"
-                                : "cannot be read: permission denied";
-        throw new IllegalArgumentException("the " + description + " " + file + " " + problem);
     }
 
     /** Builds a socket factory with the same settings, for HTTPS requests outside gRPC. */
