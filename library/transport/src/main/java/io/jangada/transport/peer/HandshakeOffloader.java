@@ -30,20 +30,28 @@ final class HandshakeOffloader {
     /** The listeners of {@code handler} must not block in {@code onMessage}. */
     StreamHandler offload(StreamHandler handler) {
         return (stream, headers) -> {
-            if (!waitingCalls.tryAcquire()) {
-                return stream.refuse(
-                        Status.UNAVAILABLE.withDescription(
-                                "too many calls wait for their handshake; try again"));
-            }
             OffloadedListener listener = new OffloadedListener(stream);
-            execute(
-                    stream,
-                    () -> {
-                        waitingCalls.release();
-                        listener.started = handler.onOpened(stream, headers);
-                    });
-            return listener;
+            return admit(stream, () -> listener.started = handler.onOpened(stream, headers))
+                    ? listener
+                    : StreamListener.NONE;
         };
+    }
+
+    /** Like {@link #execute}, but ends the stream and returns false if too many calls wait. */
+    boolean admit(InboundStream stream, Runnable step) {
+        if (!waitingCalls.tryAcquire()) {
+            stream.close(
+                    Status.UNAVAILABLE.withDescription(
+                            "too many calls wait for their handshake; try again"));
+            return false;
+        }
+        execute(
+                stream,
+                () -> {
+                    waitingCalls.release();
+                    step.run();
+                });
+        return true;
     }
 
     /** Runs a step of {@code stream} on the handshake loop, and ends the stream if it throws. */

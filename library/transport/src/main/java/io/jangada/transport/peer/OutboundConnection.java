@@ -195,15 +195,13 @@ public final class OutboundConnection {
      * thread.
      */
     public void ask(Bytes request, long timeoutNanos, Consumer<@Nullable Bytes> callback) {
-        Consumer<@Nullable Bytes> offloaded =
-                response -> loops.runOffRaftLoop(() -> callback.accept(response));
         boolean submitted =
                 runOnSocketLoop(() -> {
                     Attempt current = attempt;
                     if (current == null || !current.accepted) {
-                        offloaded.accept(null);
+                        callback.accept(null);
                     } else {
-                        current.ask(request, timeoutNanos, offloaded);
+                        current.ask(request, timeoutNanos, callback);
                     }
                 });
         if (!submitted) {

@@ -21,4 +21,8 @@ public interface PeerRpcHandler {
      *     if there is none
      */
     void answer(ServerId from, Bytes request, Consumer<@Nullable Bytes> callback);
+
+    /** A handler that is quick enough for the Raft thread, which saves two changes of thread. */
+    @FunctionalInterface
+    interface Inline extends PeerRpcHandler {}
 }

@@ -34,8 +34,10 @@ import io.jangada.transport.stream.UnaryRequest;
 
 import org.jspecify.annotations.Nullable;
 
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -67,6 +69,8 @@ final class PeerService {
     private volatile boolean closed;
 
     private record StreamKey(ServerId from, ConnectionType type) {}
+
+    private record VerifiedHello(HelloHeader header, @Nullable X509Certificate certificate) {}
 
     /**
      * The given {@code Runnable} is run whenever a hello may have added a peer or changed its
@@ -101,7 +105,7 @@ final class PeerService {
     public Map<String, StreamHandler> handlers() {
         return Map.of(
                 PeerProtocol.FRAMES, offloader.offload(this::openFrames),
-                PeerProtocol.ASK, offloader.offload(this::openAsk),
+                PeerProtocol.ASK, this::openAsk,
                 PeerProtocol.MEMBERS, offloadUnary((call, request) -> handleMembers(call)),
                 PeerProtocol.FORMER_MEMBER, offloadUnary(this::handleFormerMember));
     }
@@ -140,22 +144,48 @@ final class PeerService {
         }
     }
 
+    /**
+     * A hello that was verified for a peer's control stream holds as long as that stream may
+     * deliver frames, so an RPC that repeats it stays on the socket's loop.
+     */
     private StreamListener openAsk(InboundStream call, Headers headers) {
+        HelloHeader header = HelloHeader.decodeOrNull(headers);
+        FrameStream control = header == null ? null : controlStreamOf(header);
+        return header != null && control != null && control.vouchesFor(header, call)
+                ? readAsk(call, header, /* onHandshakeLoop= */ false)
+                : offloader.offload(this::verifyAsk).onOpened(call, headers);
+    }
+
+    private @Nullable FrameStream controlStreamOf(HelloHeader header) {
+        return streams.get(new StreamKey(header.hello().from(), ConnectionType.CONTROL));
+    }
+
+    private StreamListener verifyAsk(InboundStream call, Headers headers) {
         if (!closed
                 && helloExchange.verify(headers, call.callerCertificate())
                         instanceof HelloExchange.Accepted(var header)) {
             onPeersChanged.run(); // the hello may have advertised new addresses
-            call.trust(
-                    /* onRaftLoop= */ false); // Behind a proxy, a connection may carry only RPCs.
-            return UnaryRequest.read(
-                    call, request -> handleAsk(call, header.hello().from(), request));
+            FrameStream control = controlStreamOf(header);
+            if (control != null) {
+                control.lastVerified = new VerifiedHello(header, call.callerCertificate());
+            }
+            return readAsk(call, header, /* onHandshakeLoop= */ true);
         }
         return call.refuse(
                 Status.FAILED_PRECONDITION.withDescription("the caller is not a verified member"));
     }
 
+    private StreamListener readAsk(
+            InboundStream call, HelloHeader header, boolean onHandshakeLoop) {
+        // Behind a proxy, a connection may carry only RPCs.
+        call.trust(/* onRaftLoop= */ false);
+        ServerId from = header.hello().from();
+        return UnaryRequest.read(call, request -> handleAsk(call, from, request, onHandshakeLoop));
+    }
+
     /** An empty request only measures the round-trip time, and gets an empty response. */
-    private void handleAsk(InboundStream call, ServerId from, Bytes question) {
+    private void handleAsk(
+            InboundStream call, ServerId from, Bytes question, boolean onHandshakeLoop) {
         Bytes request;
         try {
             request = PeerMessages.decodeContent(question);
@@ -172,16 +202,19 @@ final class PeerService {
             call.close(Status.UNAVAILABLE);
             return;
         }
-        handler.answer(
-                from,
-                request,
+        Consumer<@Nullable Bytes> respond =
                 response -> {
                     if (response == null) {
                         call.close(Status.UNAVAILABLE);
                     } else {
                         call.respond(PeerMessages.encodeContent(response));
                     }
-                });
+                };
+        if (onHandshakeLoop || handler instanceof PeerRpcHandler.Inline) {
+            handler.answer(from, request, respond);
+        } else {
+            boolean _ = offloader.admit(call, () -> handler.answer(from, request, respond));
+        }
     }
 
     /** Stops delivering frames. */
@@ -288,6 +321,10 @@ final class PeerService {
         private final InboundConnection connection;
 
         private final PeerCounters peerCounters;
+
+        /** The hello of the sender's last verified RPC. */
+        private volatile @Nullable VerifiedHello lastVerified;
+
         // Guarded by this. Any thread may end the stream, which must deliver nothing afterwards.
         private boolean ended;
         private boolean probed;
@@ -303,6 +340,15 @@ final class PeerService {
             this.provisional = provisional;
             this.peerCounters = counters.apply(hello.from());
             this.connection = helloExchange.handshake().connect(hello);
+        }
+
+        boolean vouchesFor(HelloHeader repeated, InboundStream rpc) {
+            VerifiedHello verified = lastVerified;
+            return verified != null
+                    && repeated.repeats(verified.header())
+                    && Objects.equals(rpc.callerCertificate(), verified.certificate())
+                    && !connection.isFenced()
+                    && isOpen();
         }
 
         void endIfOutOfDate() {

@@ -301,6 +301,13 @@ public class PeerTransport implements Transport {
      */
     public void ask(
             ServerId to, Bytes request, Duration timeout, Consumer<@Nullable Bytes> callback) {
+        askInline(
+                to, request, timeout, bytes -> loops.runOffRaftLoop(() -> callback.accept(bytes)));
+    }
+
+    /** Like {@link #ask}, for a callback that is quick enough for the Raft thread. */
+    public void askInline(
+            ServerId to, Bytes request, Duration timeout, Consumer<@Nullable Bytes> callback) {
         OutboundConnection connection = connection(ConnectionType.CONTROL, to);
         if (connection == null) {
             callback.accept(null);

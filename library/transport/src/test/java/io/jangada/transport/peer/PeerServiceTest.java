@@ -10,10 +10,12 @@ import io.jangada.raft.Members;
 import io.jangada.raft.Message;
 import io.jangada.raft.ServerId;
 import io.jangada.raft.Sizes;
+import io.jangada.tls.pem.Authority;
 import io.jangada.transport.Addresses;
 import io.jangada.transport.TestTransport;
 import io.jangada.transport.TransportSettings;
 import io.jangada.transport.internal.codec.FrameReaderTest;
+import io.jangada.transport.internal.codec.PeerMessages;
 import io.jangada.transport.internal.handshake.HelloExchange;
 import io.jangada.transport.internal.handshake.PeerDirectory;
 import io.jangada.transport.internal.protocol.PeerProtocol;
@@ -33,8 +35,11 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeSet;
@@ -51,6 +56,7 @@ class PeerServiceTest {
     private final HelloExchange helloExchange = new HelloExchange(b.settings, peers, b, b, null);
     private final PeerCounters counters = new PeerCounters(System::nanoTime);
     private final Queue<Runnable> handshakeTasks = new ArrayDeque<>();
+    private final Map<Byte, PeerRpcHandler> requestHandlers = new HashMap<>();
     private final PeerService service = newService(helloExchange);
 
     private PeerService newService(HelloExchange hellos) {
@@ -63,7 +69,7 @@ class PeerServiceTest {
                 _ -> {},
                 _ -> counters,
                 TestTransport.WARNINGS,
-                _ -> null,
+                requestHandlers::get,
                 handshakeTasks::add);
     }
 
@@ -221,6 +227,58 @@ class PeerServiceTest {
         }
     }
 
+    private static Headers helloOfMemberOne(TestTransport receiver, long electionTimeoutMillis) {
+        return TestTransport.newHelloExchange(TestTransport.settings(1, 1, 2, 1), receiver)
+                .helloHeaders(TestTransport.id(2), ConnectionType.CONTROL, electionTimeoutMillis);
+    }
+
+    /** Returns whether the RPC has ended without the handshake loop, and then runs that. */
+    private boolean isServedInline(Call call, Headers hello, String request) {
+        StreamListener listener =
+                Objects.requireNonNull(service.handlers().get(PeerProtocol.ASK))
+                        .onOpened(call, hello);
+        listener.onMessage(PeerMessages.encodeContent(Bytes.utf8(request)));
+        listener.onHalfClosed();
+        boolean inline = call.end != null;
+        while (!handshakeTasks.isEmpty()) {
+            handshakeTasks.remove().run();
+        }
+        assertThat(call.end).isNotNull();
+        return inline;
+    }
+
+    @Test
+    void repeatedHelloOfAnRpcHoldsWhileItsControlStreamIsOpen() {
+        PeerRpcHandler.Inline echo = (_, request, callback) -> callback.accept(request);
+        requestHandlers.put((byte) 'i', echo);
+        requestHandlers.put((byte) 's', (_, request, callback) -> callback.accept(request));
+        Headers hello = helloOfMemberOne(b, 1000);
+        StreamListener control = openStream(new Call());
+        assertThat(isServedInline(new Call(), hello, "i")).as("the first").isFalse();
+        Call repeated = new Call();
+        assertThat(isServedInline(repeated, hello, "i")).isTrue();
+        assertThat(repeated.end).extracting(Status::code).isEqualTo(Status.Code.OK);
+        assertThat(isServedInline(new Call(), hello, "s")).as("a slow handler").isFalse();
+
+        Headers changed = helloOfMemberOne(b, 500);
+        assertThat(isServedInline(new Call(), changed, "i")).as("another hello").isFalse();
+        assertThat(isServedInline(new Call(), changed, "i")).isTrue();
+        control.onClosed(Status.CANCELLED, new Headers());
+        assertThat(isServedInline(new Call(), changed, "i")).as("no stream").isFalse();
+    }
+
+    @Test
+    void repeatedHelloOfAnRpcIsVerifiedWithAnotherCertificate() {
+        Headers hello = helloOfMemberOne(b, 1000);
+        openStream(new Call());
+        boolean _ = isServedInline(new Call(), hello, "");
+        Call other = new Call();
+        other.certificate =
+                Authority.create("other", Instant.now().plusSeconds(3600)).own().certificate();
+        assertThat(isServedInline(new Call(), hello, "")).isTrue();
+        assertThat(isServedInline(other, hello, "")).isFalse();
+    }
+
     @Test
     void unaryMethodTakesExactlyOneRequest() {
         for (int requests = 0; requests <= 2; requests++) {
@@ -349,6 +407,7 @@ class PeerServiceTest {
 
     private static final class Call implements InboundStream {
         private @Nullable Status end;
+        private @Nullable X509Certificate certificate;
         private int sentMessages;
         private int resumes;
 
@@ -362,7 +421,7 @@ class PeerServiceTest {
 
         @Override
         public @Nullable X509Certificate callerCertificate() {
-            return null;
+            return certificate;
         }
 
         @Override

@@ -65,6 +65,7 @@ import io.jangada.server.monitor.StoreMetrics;
 import io.jangada.server.tracing.Tracing;
 import io.jangada.standby.etcd.EtcdSource;
 import io.jangada.tls.Tls;
+import io.jangada.transport.peer.PeerRpcHandler;
 import io.jangada.transport.peer.PeerTransport;
 
 import org.jspecify.annotations.Nullable;
@@ -132,7 +133,7 @@ final class MemberServices implements AutoCloseable {
                         replica,
                         housekeeping.leases(),
                         state.clock,
-                        transport::ask,
+                        transport::askInline,
                         timeout,
                         Duration.ofMillis(config.electionMillis()));
         PeerReports peerReports =
@@ -140,8 +141,9 @@ final class MemberServices implements AutoCloseable {
         StopCheck stopCheck =
                 new StopCheck(replica.node(), lifecycle, () -> replica.serving().readiness());
         // A batch of lease queries begins with whether the first one renews.
-        transport.serve(0, leaseRenewals::handlePeerRequest);
-        transport.serve(1, leaseRenewals::handlePeerRequest);
+        PeerRpcHandler.Inline leaseQueries = leaseRenewals::handlePeerRequest;
+        transport.serve(0, leaseQueries);
+        transport.serve(1, leaseQueries);
         transport.serve(PeerReports.REQUEST.at(0), peerReports::sendReport);
         LostEntriesRpc.serve(transport, replica.historyAlarms());
         LineageRpc.serve(transport, state.spool);

@@ -32,4 +32,20 @@ public record Hello(
         CodecSupport codec,
         @Nullable BootClaim claim,
         Map<ServerId, Long> partners,
-        boolean hasLeader) {}
+        boolean hasLeader) {
+    public Hello withBelongsAt(long index) {
+        return new Hello(
+                clusterId,
+                initialCluster,
+                from,
+                to,
+                incarnation,
+                index,
+                versions,
+                clusterVersion,
+                codec,
+                claim,
+                partners,
+                hasLeader);
+    }
+}

@@ -147,6 +147,23 @@ public record HelloHeader(
         return new HelloHeader(hello, type, in.repeatedString(9), in.uint64(10));
     }
 
+    /** Returns null for a hello that is malformed or of another protocol version. */
+    public static @Nullable HelloHeader decodeOrNull(Headers headers) {
+        try {
+            return checkProtocol(headers) == null ? decode(headers) : null;
+        } catch (Malformed _) {
+            return null;
+        }
+    }
+
+    /** Whether the two differ at most in the commit index, which grows with each write. */
+    public boolean repeats(HelloHeader earlier) {
+        Hello updated = earlier.hello.withBelongsAt(hello.belongsAt());
+        return equals(
+                new HelloHeader(
+                        updated, earlier.type, earlier.peerUrls, earlier.electionTimeoutMillis));
+    }
+
     /** A hello without the fields is from a release that knows only the initial version. */
     private static VersionSupport decodeVersions(ProtoReader in) throws Malformed {
         String release = in.string(20);

@@ -38,6 +38,8 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     /** The most queries in one batch. */
     private static final int BATCH_QUERIES_MAX = 10_000;
 
+    private static final int INLINE_QUERIES_MAX = 100;
+
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(2);
 
     /**
@@ -190,7 +192,7 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
             inFlight.add(batch);
             nextBatchNanos = now + OVERLAP_NANOS;
             Consumer<long @Nullable []> callback =
-                    results -> timer.execute(() -> onResults(batch, results));
+                    results -> runBatch(batch.length, () -> onResults(batch, results));
             try {
                 sendToLeader(Arrays.stream(batch).map(each -> each.query).toList(), callback);
             } catch (RuntimeException | Error fault) {
@@ -324,9 +326,14 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
         List<LeaseQuery> queries = decodeQueries(request);
         Consumer<long @Nullable []> respond =
                 results -> callback.accept(results == null ? null : encodeResults(results));
-        if (!timer.execute(() -> queryLocally(queries, respond))) {
+        if (!runBatch(queries.size(), () -> queryLocally(queries, respond))) {
             callback.accept(null);
         }
+    }
+
+    /** Requests and responses arrive on the Raft thread, which has no time for a large batch. */
+    private boolean runBatch(int queries, Runnable work) {
+        return queries <= INLINE_QUERIES_MAX ? timer.execute(work) : timer.schedule(0, work);
     }
 
     // Wire format. Each query is one byte (1 to renew, 0 to read) and the lease ID (8 bytes). Each
