@@ -9,6 +9,7 @@ import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.tls.SslHandlerFactory;
 import io.jangada.tls.Tls;
 import io.jangada.transport.Address;
+import io.jangada.transport.netty.TlsHandlers;
 
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class ClientFrontend implements AutoCloseable {
 
     /** Listeners with the same address share one port, which then serves the scheme of each. */
     private List<HttpServer.Port> ports(List<Listener> listeners) {
-        SslHandlerFactory handlers =
+        TlsHandlers handlers =
                 tls != null && listeners.stream().anyMatch(Listener::tls)
                         ? SslHandlerFactory.forClientPort(tls)
                         : null;
@@ -89,6 +90,10 @@ public final class ClientFrontend implements AutoCloseable {
     /** The bound internet addresses of the first server, in the order in which they were bound. */
     public List<InetSocketAddress> addresses() {
         return servers.getFirst().addresses();
+    }
+
+    public long acceptedConnections() {
+        return connections.accepted();
     }
 
     /** Stops accepting connections, tells the clients to leave, and waits for their calls. */

@@ -49,6 +49,8 @@ public final class Main {
         System.getProperties().putIfAbsent("io.netty.allocator.type", "pooled");
         // Netty's own flight recorder events would load much of the flight recorder at each start.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        // A TLS 1.3 ticket would expire in a second, but stay on the heap with its connection.
+        System.setProperty("jdk.tls.server.newSessionTicketCount", "0");
     }
 
     private static int serve(List<String> flags) throws InterruptedException {

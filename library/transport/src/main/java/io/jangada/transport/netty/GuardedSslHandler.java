@@ -49,8 +49,7 @@ public final class GuardedSslHandler extends SslHandler {
 
     private void watchForRevocation(Channel channel) {
         Runnable endWatch =
-                revocations.watch(
-                        engine().getSession(), () -> PeerErrorHandler.closeSocket(channel));
+                revocations.watch(engine().getSession(), () -> NettyPlatform.closeSocket(channel));
         var _ = channel.closeFuture().addListener(_ -> endWatch.run());
     }
 }

@@ -1,6 +1,7 @@
 package io.jangada.transport.netty;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.Epoll;
@@ -66,5 +67,11 @@ public final class NettyPlatform {
         return EPOLL && address instanceof UnixDomainSocketAddress unix
                 ? new DomainSocketAddress(unix.getPath().toString())
                 : address;
+    }
+
+    /** Bypasses the handlers of HTTP/2 and TLS, which would wait for a peer that does not read. */
+    public static void closeSocket(Channel connection) {
+        ChannelHandlerContext first = connection.pipeline().firstContext();
+        var _ = first == null ? connection.close() : first.close();
     }
 }

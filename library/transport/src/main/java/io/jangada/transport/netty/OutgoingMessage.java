@@ -77,7 +77,7 @@ final class OutgoingMessage implements Http2RemoteFlowController.FlowControlled 
     /** The other end could not parse what follows a missing piece. */
     private void onPieceWritten(Future<?> piece) {
         if (!piece.isSuccess()) {
-            PeerErrorHandler.closeSocket(written.channel());
+            NettyPlatform.closeSocket(written.channel());
         }
     }
 

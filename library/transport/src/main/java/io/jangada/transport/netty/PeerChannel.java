@@ -234,7 +234,7 @@ public final class PeerChannel implements PeerConnection {
                                                     next.recordFailure(
                                                             PeerErrorHandler.toStatus(
                                                                     result.cause()));
-                                                    PeerErrorHandler.closeSocket(socket);
+                                                    NettyPlatform.closeSocket(socket);
                                                 }
                                             });
                         });

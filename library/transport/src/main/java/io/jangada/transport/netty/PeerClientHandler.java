@@ -59,7 +59,7 @@ final class PeerClientHandler extends PeerHttp2Handler {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         recordFailure(PeerErrorHandler.toStatus(cause));
-        PeerErrorHandler.closeSocket(socket);
+        NettyPlatform.closeSocket(socket);
     }
 
     /**
@@ -68,7 +68,7 @@ final class PeerClientHandler extends PeerHttp2Handler {
     private void drain() {
         boolean draining = connection().local().lastStreamCreated() > 0 && channel.tryDrain(this);
         if (!draining || connection().numActiveStreams() == 0) {
-            PeerErrorHandler.closeSocket(socket);
+            NettyPlatform.closeSocket(socket);
         }
     }
 

@@ -39,7 +39,7 @@ final class PeerErrorHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         logInbound(context.channel(), cause);
-        closeSocket(context.channel());
+        NettyPlatform.closeSocket(context.channel());
     }
 
     static void logInbound(Channel connection, Throwable cause) {
@@ -85,11 +85,5 @@ final class PeerErrorHandler extends ChannelInboundHandlerAdapter {
         boolean wrapper = thrown instanceof DecoderException || thrown instanceof Http2Exception;
         Throwable cause = thrown.getCause();
         return wrapper && (cause instanceof IOException || cause instanceof Error) ? cause : thrown;
-    }
-
-    /** Bypasses the handlers of HTTP/2 and TLS, which would wait for a peer that does not read. */
-    static void closeSocket(Channel connection) {
-        ChannelHandlerContext first = connection.pipeline().firstContext();
-        var _ = first == null ? connection.close() : first.close();
     }
 }

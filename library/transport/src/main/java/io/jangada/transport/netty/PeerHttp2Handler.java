@@ -237,7 +237,7 @@ abstract sealed class PeerHttp2Handler extends Http2ConnectionHandler
         if (established && socket.isActive()) {
             sendGoAway(connection().remote().lastStreamCreated(), error, reason);
         }
-        PeerErrorHandler.closeSocket(socket);
+        NettyPlatform.closeSocket(socket);
     }
 
     final void sendGoAway(int lastStreamId, Http2Error error, String reason) {

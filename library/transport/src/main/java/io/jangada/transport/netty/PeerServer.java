@@ -88,7 +88,7 @@ final class PeerServer implements SocketHandle {
         // An HTTP/1 connection never completes the handshake, so this also limits its life.
         Future<?> timeout =
                 executor.schedule(
-                        () -> PeerErrorHandler.closeSocket(connection),
+                        () -> NettyPlatform.closeSocket(connection),
                         TimeUnit.SECONDS.toNanos(HANDSHAKE_TIMEOUT_SECONDS));
         var _ = connection.closeFuture().addListener(_ -> timeout.cancel(false));
         // Nor does the end of its handshake let a connection beyond the limit stay.
@@ -128,7 +128,7 @@ final class PeerServer implements SocketHandle {
                             checkTermination();
                         });
         if (shutdown) {
-            executor.executeLater(() -> PeerErrorHandler.closeSocket(socket));
+            executor.executeLater(() -> NettyPlatform.closeSocket(socket));
         }
         return executor;
     }
@@ -144,7 +144,7 @@ final class PeerServer implements SocketHandle {
     public void close() {
         shutdown = true;
         sockets.forEach(
-                (socket, executor) -> executor.execute(() -> PeerErrorHandler.closeSocket(socket)));
+                (socket, executor) -> executor.execute(() -> NettyPlatform.closeSocket(socket)));
         checkTermination();
         for (Channel listener : listeners) {
             if (!listener.eventLoop().inEventLoop()) {

@@ -80,7 +80,7 @@ final class UnverifiedConnections {
 
     private void evict(Connection connection) {
         release(connection);
-        PeerErrorHandler.closeSocket(connection.channel);
+        NettyPlatform.closeSocket(connection.channel);
     }
 
     private synchronized void release(Connection connection) {

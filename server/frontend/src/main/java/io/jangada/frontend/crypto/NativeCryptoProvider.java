@@ -3,6 +3,7 @@ package io.jangada.frontend.crypto;
 import io.jangada.transport.text.ExceptionMessages;
 
 import org.conscrypt.Conscrypt;
+import org.jspecify.annotations.Nullable;
 
 import java.security.Provider;
 import java.security.Security;
@@ -32,19 +33,22 @@ public final class NativeCryptoProvider extends Provider {
         put("Cipher.AES/GCM/NoPadding", AesGcmCipher.class.getName());
     }
 
+    /** Returns what is wrong with the system property that switches this provider off, or null. */
+    public static @Nullable String findSettingDefect() {
+        String setting = System.getProperty(PROPERTY, "auto");
+        return setting.equals("auto") || setting.equals("jdk")
+                ? null
+                : "-D%s must be auto or jdk, was \"%s\"".formatted(PROPERTY, setting);
+    }
+
     /**
      * Makes this the first provider of the process, if its library loads.
      *
      * @return whose cryptography the process uses, for the log
      */
     public static String install() {
-        String setting = System.getProperty(PROPERTY, "auto");
-        if (setting.equals("jdk")) {
+        if ("jdk".equals(System.getProperty(PROPERTY))) {
             return "the JDK's cryptography, because of -D" + PROPERTY + "=jdk";
-        }
-        if (!setting.equals("auto")) {
-            throw new IllegalArgumentException(
-                    "-D%s must be auto or jdk, was \"%s\"".formatted(PROPERTY, setting));
         }
         try {
             Conscrypt.checkAvailability();

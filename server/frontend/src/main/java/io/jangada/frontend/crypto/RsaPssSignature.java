@@ -1,5 +1,6 @@
 package io.jangada.frontend.crypto;
 
+import org.conscrypt.Conscrypt;
 import org.jspecify.annotations.Nullable;
 
 import java.security.AlgorithmParameters;
@@ -7,6 +8,8 @@ import java.security.GeneralSecurityException;
 import java.security.InvalidAlgorithmParameterException;
 import java.security.InvalidKeyException;
 import java.security.Key;
+import java.security.KeyFactory;
+import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -14,12 +17,19 @@ import java.security.SignatureException;
 import java.security.SignatureSpi;
 import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.PSSParameterSpec;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
 
 /**
  * RSASSA-PSS, whose hash is a parameter; Conscrypt has one algorithm for each hash. It is native if
  * the parameters come before the key, as in the JDK's TLS, and the key is not restricted to PSS.
  */
 public final class RsaPssSignature extends SignatureSpi {
+    /** Conscrypt would convert the key, and BoringSSL prepare it, for each signature. */
+    private static final Map<PrivateKey, PrivateKey> NATIVE_KEYS =
+            Collections.synchronizedMap(new WeakHashMap<>());
+
     private Signature signature;
     private @Nullable AlgorithmParameterSpec parameters;
 
@@ -41,7 +51,23 @@ public final class RsaPssSignature extends SignatureSpi {
 
     @Override
     protected void engineInitSign(PrivateKey key) throws InvalidKeyException {
-        select(key).initSign(key);
+        Signature selected = select(key);
+        selected.initSign(Conscrypt.isConscrypt(selected.getProvider()) ? nativeKey(key) : key);
+    }
+
+    private static PrivateKey nativeKey(PrivateKey key) throws InvalidKeyException {
+        PrivateKey known = NATIVE_KEYS.get(key);
+        if (known == null) {
+            try {
+                known =
+                        (PrivateKey)
+                                KeyFactory.getInstance("RSA", Library.CONSCRYPT).translateKey(key);
+            } catch (NoSuchAlgorithmException unsupported) {
+                throw new InvalidKeyException(unsupported);
+            }
+            NATIVE_KEYS.put(key, known);
+        }
+        return known;
     }
 
     @Override

@@ -64,12 +64,8 @@ final class ClientCertificates {
     }
 
     private static long heapBytes(Certificate certificate) {
-        return OBJECT_BYTES + COPIES * encodedBytes(certificate);
-    }
-
-    static long encodedBytes(Certificate certificate) {
         try {
-            return certificate.getEncoded().length;
+            return OBJECT_BYTES + (long) COPIES * certificate.getEncoded().length;
         } catch (CertificateEncodingException impossible) {
             throw new IllegalStateException("a parsed certificate has no encoding", impossible);
         }

@@ -4,9 +4,9 @@ import io.jangada.frontend.memory.CallMemory;
 import io.jangada.frontend.memory.CallSlot;
 import io.jangada.frontend.memory.ClientMemory;
 import io.jangada.frontend.memory.MemoryKind;
+import io.jangada.transport.netty.NettyPlatform;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 
 import org.jspecify.annotations.Nullable;
@@ -42,7 +42,7 @@ final class ClientConnection {
     final ConnectionMeter meter;
     final YoungExchanges youngExchanges;
 
-    /** Whether it does without the state that only saves time: a header table and a TLS ticket. */
+    /** Whether it does without a table of headers, which only saves time. */
     final boolean compact;
 
     /** Set before the first request. Other threads also read it. */
@@ -99,10 +99,10 @@ final class ClientConnection {
                 reason);
     }
 
-    /** Charges what a finished handshake leaves, or closes the connection. */
-    void chargeSession(SSLEngine engine) {
+    /** Charges the certificates of a finished handshake, or closes the connection. */
+    void chargeCertificates(SSLEngine engine) {
         List<Certificate> chain = ClientCertificates.chainOf(engine.getSession());
-        if (!meter.tryGrow(SessionTickets.heapBytes(engine, chain)) || chain.isEmpty()) {
+        if (chain.isEmpty()) {
             return;
         }
         if (!server.table.certificates.add(chain)) {
@@ -135,7 +135,7 @@ final class ClientConnection {
     void evict() {
         if (channel.isActive()) {
             channel.pipeline().fireUserEventTriggered(Event.EVICT);
-            closeSocket(channel);
+            NettyPlatform.closeSocket(channel);
         }
     }
 
@@ -158,19 +158,11 @@ final class ClientConnection {
 
     /** Closes without waiting for unsent data. */
     void closeNow() {
-        closeSocket(channel);
+        NettyPlatform.closeSocket(channel);
     }
 
     private void flush() {
         flushScheduled = false;
         channel.flush();
-    }
-
-    /**
-     * Bypasses the handlers of HTTP/2 and TLS, which would first wait to send their last frames.
-     */
-    static void closeSocket(Channel channel) {
-        ChannelHandlerContext first = channel.pipeline().firstContext();
-        ChannelFuture _ = first == null ? channel.close() : first.close();
     }
 }

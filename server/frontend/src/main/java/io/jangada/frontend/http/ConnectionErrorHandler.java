@@ -1,6 +1,7 @@
 package io.jangada.frontend.http;
 
 import io.jangada.frontend.log.TlsHandshakeLog;
+import io.jangada.transport.netty.NettyPlatform;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
@@ -45,6 +46,6 @@ final class ConnectionErrorHandler extends ChannelInboundHandlerAdapter {
                 causedByClient ? Level.DEBUG : Level.WARNING,
                 "closing the connection from " + context.channel().remoteAddress(),
                 cause);
-        ClientConnection.closeSocket(context.channel());
+        NettyPlatform.closeSocket(context.channel());
     }
 }

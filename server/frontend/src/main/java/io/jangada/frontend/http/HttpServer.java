@@ -2,7 +2,8 @@ package io.jangada.frontend.http;
 
 import io.jangada.frontend.admission.AcceptThrottle;
 import io.jangada.frontend.http.codec.ConnectionLimits;
-import io.jangada.frontend.tls.SslHandlerFactory;
+import io.jangada.transport.netty.NettyPlatform;
+import io.jangada.transport.netty.TlsHandlers;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFactory;
@@ -59,7 +60,7 @@ public final class HttpServer implements AutoCloseable {
      * @param plaintext whether clients may connect without TLS
      * @param tls null if clients may not connect with TLS
      */
-    public record Port(SocketAddress address, boolean plaintext, @Nullable SslHandlerFactory tls) {
+    public record Port(SocketAddress address, boolean plaintext, @Nullable TlsHandlers tls) {
         public Port {
             if (!plaintext && tls == null) {
                 throw new IllegalArgumentException(
@@ -211,7 +212,7 @@ public final class HttpServer implements AutoCloseable {
             startDraining();
         }
         for (Channel connection : connections) {
-            connection.eventLoop().execute(() -> ClientConnection.closeSocket(connection));
+            connection.eventLoop().execute(() -> NettyPlatform.closeSocket(connection));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.jangada.frontend.http;
 
-import io.jangada.frontend.tls.SslHandlerFactory;
+import io.jangada.transport.netty.TlsHandlers;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -39,12 +39,11 @@ final class ProtocolDetector extends ByteToMessageDecoder {
 
     private final ClientConnection connection;
     private final boolean plaintext;
-    private final @Nullable SslHandlerFactory tls;
+    private final @Nullable TlsHandlers tls;
     private @Nullable Future<?> timer;
     private boolean delayed;
 
-    ProtocolDetector(
-            ClientConnection connection, boolean plaintext, @Nullable SslHandlerFactory tls) {
+    ProtocolDetector(ClientConnection connection, boolean plaintext, @Nullable TlsHandlers tls) {
         this.connection = connection;
         this.plaintext = plaintext;
         this.tls = tls;
@@ -82,14 +81,10 @@ final class ProtocolDetector extends ByteToMessageDecoder {
                     handler.handshakeFuture()
                             .addListener(result -> {
                                 if (result.isSuccess()) {
-                                    connection.chargeSession(handler.engine());
+                                    connection.chargeCertificates(handler.engine());
                                 }
                             });
             replaceWith(context, List.of(handler, new ProtocolDetector(connection, true, null)));
-            if (connection.compact) {
-                // The handler gets the input, usually the whole hello, when this method returns.
-                context.executor().execute(() -> SessionTickets.withhold(handler.engine()));
-            }
         } else if (in.readableBytes() >= Integer.BYTES) {
             if (in.getInt(in.readerIndex()) == HTTP2_PREFACE) {
                 onHttp2Preface(context, in.readableBytes());

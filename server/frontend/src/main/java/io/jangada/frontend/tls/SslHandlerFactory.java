@@ -10,33 +10,28 @@ import io.jangada.transport.PeerTls;
 import io.jangada.transport.RevocationWatch;
 import io.jangada.transport.netty.JdkTlsHandlers;
 import io.jangada.transport.netty.TlsHandlers;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http2.Http2SecurityUtil;
-import io.netty.handler.ssl.SslHandler;
-
-import org.jspecify.annotations.Nullable;
 
 import java.lang.System.Logger.Level;
-import java.util.concurrent.Executor;
 
 /** Creates the TLS handlers of one port: the JDK's TLS, on native cryptography. Thread-safe. */
-public final class SslHandlerFactory implements TlsHandlers {
+public final class SslHandlerFactory {
     private static final System.Logger LOG = System.getLogger(SslHandlerFactory.class.getName());
     private static final String DISABLED_EXTENSIONS = "jdk.tls.server.disableExtensions";
     private static final String SERVER_NAME = "server_name";
 
-    private final TlsHandlers handlers;
+    private SslHandlerFactory() {}
 
-    private SslHandlerFactory(String name, PeerTls tls, String... applicationProtocols) {
+    private static TlsHandlers forPort(String name, PeerTls tls, String... applicationProtocols) {
         ignoreServerNames();
         LOG.log(Level.INFO, "TLS for the " + name + " port uses " + NativeCryptoProvider.install());
         RevocationWatch revocations =
                 tls.trust() instanceof Trust files ? files::watch : RevocationWatch.NONE;
-        handlers = JdkTlsHandlers.forPort(tls.withRevocations(revocations), applicationProtocols);
+        return JdkTlsHandlers.forPort(tls.withRevocations(revocations), applicationProtocols);
     }
 
     /** By default, clients get the suites that HTTP/2 recommends. */
-    public static SslHandlerFactory forClientPort(Tls tls) {
+    public static TlsHandlers forClientPort(Tls tls) {
         var port =
                 new PeerTls(
                         tls.identity(),
@@ -46,18 +41,12 @@ public final class SslHandlerFactory implements TlsHandlers {
                         tls.protocols(),
                         tls.suites().isEmpty() ? Http2SecurityUtil.CIPHERS : tls.suites(),
                         (_, _) -> false);
-        return new SslHandlerFactory("client", port, HTTP_2, HTTP_1_1);
+        return forPort("client", port, HTTP_2, HTTP_1_1);
     }
 
     /** Peers offer only HTTP/2. A tool such as curl offers both, and wants the HTTP/1 endpoints. */
-    public static SslHandlerFactory forPeerPort(PeerTls tls) {
-        return new SslHandlerFactory("peer", tls, HTTP_1_1, HTTP_2);
-    }
-
-    @Override
-    public SslHandler newHandler(
-            ByteBufAllocator allocator, @Nullable String host, int port, Executor tasks) {
-        return handlers.newHandler(allocator, host, port, tasks);
+    public static TlsHandlers forPeerPort(PeerTls tls) {
+        return forPort("peer", tls, HTTP_1_1, HTTP_2);
     }
 
     /**

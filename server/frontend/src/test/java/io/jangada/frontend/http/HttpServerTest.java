@@ -13,6 +13,7 @@ import io.jangada.testing.tls.TestCertificates;
 import io.jangada.tls.Identity;
 import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
+import io.jangada.transport.netty.TlsHandlers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
@@ -69,14 +70,14 @@ final class HttpServerTest {
                     RefusalListener.NONE,
                     new BlockingExecutor());
 
-    private EmbeddedChannel connect(@Nullable SslHandlerFactory tls) {
+    private EmbeddedChannel connect(@Nullable TlsHandlers tls) {
         EmbeddedChannel client = new EmbeddedChannel();
         client.freezeTime();
         server.accept(client, new HttpServer.Port(new InetSocketAddress(0), tls == null, tls));
         return client;
     }
 
-    private static SslHandlerFactory tls(Path folder, boolean mutual) throws IOException {
+    private static TlsHandlers tls(Path folder, boolean mutual) throws IOException {
         TestCertificates files = new TestCertificates(folder).member("db");
         Identity identity = Identity.of(files.file("db.crt"), files.file("db.key"));
         return SslHandlerFactory.forClientPort(

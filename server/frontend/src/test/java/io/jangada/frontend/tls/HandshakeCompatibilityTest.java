@@ -7,6 +7,7 @@ import io.jangada.tls.Tls;
 import io.jangada.tls.Trust;
 import io.jangada.tls.pem.Authority;
 import io.jangada.transport.netty.JdkTlsHandlers;
+import io.jangada.transport.netty.TlsHandlers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -48,7 +49,7 @@ final class HandshakeCompatibilityTest {
         files.issue("caller", kind);
         SslContextBuilder client = client().keyManager(files.tls("caller").identity());
         for (Port role : Port.values()) {
-            SslHandlerFactory port = port(role, true);
+            TlsHandlers port = port(role, true);
             for (String version : Tls.PROTOCOLS) {
                 assertServed(offeringHttp2(client.protocols(version)), port);
             }
@@ -109,7 +110,7 @@ final class HandshakeCompatibilityTest {
     @ValueSource(booleans = {false, true})
     void servesAfterRefusingAVersion(boolean mutual) throws Exception {
         files.protocols = List.of("TLSv1.3");
-        SslHandlerFactory port = port(Port.CLIENT, mutual);
+        TlsHandlers port = port(Port.CLIENT, mutual);
         SslHandler old = offeringHttp2(client().protocols("TLSv1.2"));
         try (TlsPair refused = new TlsPair(old, port)) {
             assertThat(refused.client.errors.getFirst()).hasMessageContaining("protocol_version");
@@ -117,7 +118,7 @@ final class HandshakeCompatibilityTest {
         assertServed(dial(), port);
     }
 
-    private static void assertServed(SslHandler client, SslHandlerFactory port) {
+    private static void assertServed(SslHandler client, TlsHandlers port) {
         try (TlsPair pair = new TlsPair(client, port)) {
             pair.assertServed();
         }
@@ -144,7 +145,7 @@ final class HandshakeCompatibilityTest {
                 .newHandler(ByteBufAllocator.DEFAULT, files.host, 1, ImmediateExecutor.INSTANCE);
     }
 
-    private SslHandlerFactory port(Port role, boolean mutual) throws IOException {
+    private TlsHandlers port(Port role, boolean mutual) throws IOException {
         files.mutual = mutual;
         return role == Port.CLIENT
                 ? SslHandlerFactory.forClientPort(files.tls("server"))

@@ -1,7 +1,6 @@
 package io.jangada.frontend.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.jangada.frontend.crypto.NativeCryptoProvider;
 import io.jangada.frontend.tls.TlsFiles.Kind;
@@ -97,7 +96,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     void bothEndsRefuseADefectiveCertificateAndSayWhy(Kind defect, String reason) throws Exception {
         for (String version : Tls.PROTOCOLS) {
             files.protocols = List.of(version);
-            SslHandlerFactory port = port();
+            TlsHandlers port = port();
             TlsHandlers dialer = dialer();
             files.issue("caller", defect);
             TlsPair refused = connect(jdkClient(), port);
@@ -114,7 +113,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
 
     @Test
     void refusesACallerWithoutACertificateEveryTime() throws Exception {
-        SslHandlerFactory port = port();
+        TlsHandlers port = port();
         SslContext anonymous = jdkBuilder().build();
         for (int attempt = 0; attempt < 2; attempt++) {
             TlsPair pair = connect(anonymous, port);
@@ -156,7 +155,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     @ParameterizedTest
     @EnumSource(names = {"P521", "ED25519", "NO_SIGNATURE_USAGE"})
     void reloadsAnotherKindOfKey(Kind kind) throws Exception {
-        SslHandlerFactory port = openPort();
+        TlsHandlers port = openPort();
         TlsHandlers dialer = dialer();
         TlsPair old = assertServed(connect(dialer, port));
         files.issue("server", kind);
@@ -205,7 +204,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     /** Like Go's clients, this one presents its certificate only if the server names its CA. */
     @Test
     void namesAReloadedAuthorityToClients() throws Exception {
-        SslHandlerFactory port = port();
+        TlsHandlers port = port();
         files.authority = Authority.create("next", files.now.plusSeconds(7200));
         files.authority.own().write(files.file("ca.crt"), files.file("ca.key"));
         Authority.Issued caller = files.issue("caller", Kind.P256);
@@ -217,7 +216,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
     void revokedClientCannotGoOnResuming(String version) throws Exception {
         files.protocols = List.of(version);
-        SslHandlerFactory port = port();
+        TlsHandlers port = port();
         SslContext client = jdkClient();
         TlsPair first = assertServed(connect(client, port));
         assertThat(first.server.tls().engine().getSession().getSessionContext().getSessionTimeout())
@@ -301,8 +300,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     @CsvSource({"true, http/1.1", "false, h2"})
     void eachPortPrefersItsOwnProtocol(boolean peerPort, String expected) throws Exception {
         SslHandler curl = offering("h2", "http/1.1");
-        SslHandlerFactory port =
-                peerPort ? port() : SslHandlerFactory.forClientPort(files.tls("server"));
+        TlsHandlers port = peerPort ? port() : SslHandlerFactory.forClientPort(files.tls("server"));
         assertServed(connect(curl, port));
         assertThat(curl.engine().getApplicationProtocol()).isEqualTo(expected);
     }
@@ -312,13 +310,6 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
         port();
         assertThat(Security.getProviders()[0].getName().equals(NativeCryptoProvider.NAME))
                 .isEqualTo(nativeTls);
-    }
-
-    @Test
-    void rejectsAnUnknownProvider() {
-        System.setProperty(PROVIDER_PROPERTY, "boringssl");
-        assertThatThrownBy(this::port)
-                .hasMessage("-Djangada.tlsProvider must be auto or jdk, was \"boringssl\"");
     }
 
     private static TlsPair assertServed(TlsPair pair) {
@@ -336,7 +327,7 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     }
 
     /** Each call has another port number, so that the JDK does not resume a session. */
-    private TlsPair connect(TlsHandlers dialer, SslHandlerFactory port) {
+    private TlsPair connect(TlsHandlers dialer, TlsHandlers port) {
         return connect(
                 dialer.newHandler(
                         ByteBufAllocator.DEFAULT,
@@ -346,11 +337,11 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
                 port);
     }
 
-    private TlsPair connect(SslContext client, SslHandlerFactory port) {
+    private TlsPair connect(SslContext client, TlsHandlers port) {
         return connect(handler(client), port);
     }
 
-    private TlsPair connect(SslHandler caller, SslHandlerFactory port) {
+    private TlsPair connect(SslHandler caller, TlsHandlers port) {
         pairs.add(new TlsPair(caller, port));
         return pairs.getLast();
     }
@@ -378,12 +369,12 @@ final class SslHandlerFactoryTest extends OnBothTlsProviders {
     }
 
     /** Returns a port that asks for no certificate. */
-    private SslHandlerFactory openPort() throws IOException {
+    private TlsHandlers openPort() throws IOException {
         files.mutual = false;
         return SslHandlerFactory.forPeerPort(files.peerTls("server"));
     }
 
-    private SslHandlerFactory port() throws IOException {
+    private TlsHandlers port() throws IOException {
         files.mutual = true;
         return SslHandlerFactory.forPeerPort(files.peerTls("server"));
     }

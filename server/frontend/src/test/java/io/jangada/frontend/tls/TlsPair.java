@@ -2,6 +2,7 @@ package io.jangada.frontend.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.transport.netty.TlsHandlers;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
@@ -79,7 +80,7 @@ final class TlsPair implements AutoCloseable {
         }
     }
 
-    TlsPair(SslHandler caller, SslHandlerFactory port) {
+    TlsPair(SslHandler caller, TlsHandlers port) {
         this(new End(caller), new End(port.newAcceptor(ImmediateExecutor.INSTANCE)));
     }
 

@@ -1,6 +1,7 @@
 package io.jangada.server.member;
 
 import io.jangada.backup.archive.spool.ChangeSpool;
+import io.jangada.frontend.crypto.NativeCryptoProvider;
 import io.jangada.frontend.http.FileDescriptorBudget;
 import io.jangada.frontend.memory.MemoryAccount;
 import io.jangada.frontend.memory.MemoryBudget;
@@ -162,6 +163,10 @@ public final class MemberServer implements AutoCloseable {
             StoreDirectory store)
             throws StartupException {
         try {
+            String defect = NativeCryptoProvider.findSettingDefect();
+            if (defect != null) {
+                throw new StartupException(defect);
+            }
             PeerPortCheck.check(config);
             MemberLifecycle<?> lifecycle = ServerBootstrap.open(config, budget, store, environment);
             return startOn(lifecycle, config, budget, stop, store);
@@ -269,9 +274,9 @@ public final class MemberServer implements AutoCloseable {
         return snapshotLost ? store.describeSetAside() : null;
     }
 
-    /** Returns a count that each applied entry and each read of a client raises. Any thread. */
+    /** Returns a count that each applied entry, read and client connection raises. Any thread. */
     public long operations() {
-        return node.status().lastApplied() + services.startedReads();
+        return node.status().lastApplied() + services.unloggedOperations();
     }
 
     public Replica replica() {

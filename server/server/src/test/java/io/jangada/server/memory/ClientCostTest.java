@@ -68,7 +68,6 @@ final class ClientCostTest {
 
     private static final int CLIENTS = 200;
     private static final int MEASUREMENTS_MAX = 20;
-    private static final int SESSION_BYTES = 1792;
     private static final long LEASE = 7;
 
     /** Each connection has one of each, and they hold all its other objects. */
@@ -196,8 +195,7 @@ final class ClientCostTest {
     @Test
     void clientWithACertificate() throws Exception {
         Cost cost = measure(CLIENTS / 4, true, ClientCostTest::watchAndRenew);
-        // The JDK's cache keeps a session after its connection, so the measurement lacks that.
-        assertThat(cost.charge).isBetween(cost.heapAtLeast() + SESSION_BYTES, cost.heap * 3 / 2);
+        assertThat(cost.charge).isBetween(cost.heapAtLeast(), cost.heap * 3 / 2);
         long total = 2L << 30;
         MemoryBudget large =
                 MemoryBudget.of(

@@ -16,6 +16,7 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.support.TestMember;
+import io.jangada.server.warmup.WarmUp;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.frontend.OnBothTlsProviders;
@@ -179,6 +180,25 @@ final class TlsTest extends OnBothTlsProviders {
             assertThatThrownBy(revoked::get).hasMessageEndingWith("permission denied");
         } finally {
             resumed.complete(true);
+        }
+    }
+
+    @Test
+    void refusesToStartWithAnUnknownProvider() {
+        System.setProperty(PROVIDER_PROPERTY, "boringssl");
+        assertThatThrownBy(() -> start().close())
+                .isInstanceOf(StartupException.class)
+                .hasMessage("-Djangada.tlsProvider must be auto or jdk, was \"boringssl\"");
+    }
+
+    @Test
+    void countsAConnectionAsLoadThatEndsTheWarmUp() throws Exception {
+        try (TestMember member = start()) {
+            long loaded = member.operations() + WarmUp.REAL_OPERATIONS_MAX;
+            for (int i = 0; i < 10; i++) {
+                new Socket(member.address().getAddress(), member.address().getPort()).close();
+            }
+            Await.until(() -> member.operations() >= loaded);
         }
     }
 

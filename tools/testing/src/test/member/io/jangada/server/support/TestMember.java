@@ -133,6 +133,10 @@ public final class TestMember implements AutoCloseable {
         return begin(budget, arguments);
     }
 
+    public long operations() {
+        return member.operations();
+    }
+
     public Replica replica() {
         try {
             return (Replica) field(member, "replica");
