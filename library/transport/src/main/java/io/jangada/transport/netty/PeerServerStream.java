@@ -133,8 +133,11 @@ final class PeerServerStream extends PeerStream implements InboundStream {
     /** The response leaves in one write, together with its headers and trailers. */
     @Override
     public void respond(Bytes response) {
-        write(new StreamMessage.Encoded(response));
-        close(Status.OK);
+        // The flush at the end of a read would send it without the trailers.
+        executor.executeLater(() -> {
+            write(new StreamMessage.Encoded(response));
+            close(Status.OK);
+        });
     }
 
     @Override

@@ -16,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -68,7 +67,8 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     /** Null without a pending query. Only the timer thread writes it. */
     private volatile @Nullable Silence silence;
 
-    private final Runnable ping = this::pingSilentLeader;
+    /** One task serves many batches, because scheduling it wakes the timer thread. */
+    private boolean isPingScheduled;
 
     private final BatchQueue newQueries;
 
@@ -278,9 +278,9 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     private void awaitAnswerOf(ServerId leader) {
         Silence current = silence;
         if (current == null || !current.leader().equals(leader)) {
-            endSilence();
             silence = new Silence(leader, clock.now());
-            timer.schedule(OVERLAP_NANOS, ping);
+            isPingScheduled =
+                    isPingScheduled || timer.schedule(OVERLAP_NANOS, this::pingSilentLeader);
         }
     }
 
@@ -288,8 +288,14 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
      * A leader may keep a query until its state machine catches up, so a ping ends the silence too.
      */
     private void pingSilentLeader() {
+        Silence current = silence;
+        long waitNanos = current == null ? 0 : current.sinceNanos() + OVERLAP_NANOS - clock.now();
+        isPingScheduled = waitNanos > 0 && timer.schedule(waitNanos, this::pingSilentLeader);
+        if (current == null || waitNanos > 0) {
+            return;
+        }
         peerRpc.call(
-                Objects.requireNonNull(silence).leader(),
+                current.leader(),
                 Bytes.EMPTY,
                 BATCH_TIMEOUT,
                 response -> {
@@ -300,10 +306,7 @@ public final class LeaseRenewalBatcher implements AutoCloseable {
     }
 
     private void endSilence() {
-        if (silence != null) {
-            silence = null;
-            timer.cancel(ping);
-        }
+        silence = null;
     }
 
     private void queryLocally(List<LeaseQuery> queries, Consumer<long @Nullable []> callback) {
