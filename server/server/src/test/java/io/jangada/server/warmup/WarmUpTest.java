@@ -2,6 +2,7 @@ package io.jangada.server.warmup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.jangada.frontend.http.EventLoops;
 import io.jangada.frontend.http.Sandbox;
 import io.jangada.server.config.Flags;
 import io.jangada.server.config.LogSettings;
@@ -9,6 +10,7 @@ import io.jangada.server.member.Logging;
 import io.jangada.testing.Await;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -27,6 +29,12 @@ final class WarmUpTest {
 
     /** The warm-up looks at the load once at its start, and once before each of its members. */
     private static final int LOOKS_BEFORE_ROUNDS = 3;
+
+    /** In a server, the real member has created them outside the sandbox. */
+    @BeforeAll
+    static void createSharedEventLoops() {
+        var _ = EventLoops.connections();
+    }
 
     @AfterEach
     void resetLogging() {

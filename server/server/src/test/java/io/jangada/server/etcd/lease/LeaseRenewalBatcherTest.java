@@ -81,6 +81,8 @@ final class LeaseRenewalBatcherTest {
             timer.doWork();
 
             assertThat(results).containsExactly(10L, 20L, 30L);
+            now.addAndGet(SECOND / 10); // The batches share one task that looks for silence.
+            timer.doWork();
             assertThat(timer.patience(SECOND)).as("no timeout is left").isEqualTo(SECOND);
 
             batcher.submit(renewal(4, results::add));
