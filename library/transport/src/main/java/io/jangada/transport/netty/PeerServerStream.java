@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 import java.net.SocketAddress;
 import java.security.cert.X509Certificate;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 
 import javax.net.ssl.SSLPeerUnverifiedException;
@@ -134,7 +135,9 @@ final class PeerServerStream extends PeerStream implements InboundStream {
     @Override
     public void respond(Bytes response) {
         // The flush at the end of a read would send it without the trailers.
-        executor.executeLater(() -> {
+        Executor ordered =
+                connection.socket.eventLoop().inEventLoop() ? executor::executeLater : executor;
+        ordered.execute(() -> {
             write(new StreamMessage.Encoded(response));
             close(Status.OK);
         });
