@@ -117,6 +117,23 @@ final class PageValuesTest {
     }
 
     @Test
+    void listThatScansStaysAtItsLongKey() {
+        for (int i = 0; i < 3; i++) {
+            StoreFixtures.apply(store, StoreFixtures.put("long" + i + "k".repeat(300_000), ""));
+        }
+        store.commit(new WriteBatch());
+        Range longKeys = Range.of(KeyRange.prefix(Key.of("long")));
+        Result result =
+                store.range(longKeys, ResultBudget.unlimited().streamAbove(0).rescanAbove(0));
+
+        try (StoredPairs pairs = (StoredPairs) ((Result.RangeResult) result).kvs()) {
+            KeyVersion first = pairs.read(0, 1000).version(0);
+
+            assertThat(pairs.read(0, 1000).version(0)).isSameAs(first);
+        }
+    }
+
+    @Test
     void shortListWithoutKeysLooksThemUp() {
         Range few = Range.of(KeyRange.prefix(Key.of("k10")));
         Result result = store.range(few, ResultBudget.unlimited().streamAbove(0));

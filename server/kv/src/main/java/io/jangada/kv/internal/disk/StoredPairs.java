@@ -137,7 +137,8 @@ public final class StoredPairs extends AbstractList<KeyValue> implements AutoClo
         pin.requireOpen();
         List<StoredVersion> batch = new ArrayList<>();
         long room = bytesMax;
-        for (int index = from; index == from || index < size(); index++) {
+        // Looking beyond a full batch would make a list that scans hold a second long key.
+        for (int index = from; index == from || (room > 0 && index < size()); index++) {
             room -= cost(versions.numbers(index));
             if (room < 0 && index > from) {
                 break;
