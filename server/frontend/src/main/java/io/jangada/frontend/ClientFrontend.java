@@ -92,10 +92,6 @@ public final class ClientFrontend implements AutoCloseable {
         return servers.getFirst().addresses();
     }
 
-    public long acceptedConnections() {
-        return connections.accepted();
-    }
-
     /** Stops accepting connections, tells the clients to leave, and waits for their calls. */
     @Override
     public void close() {

@@ -116,11 +116,6 @@ public final class ConnectionTable {
         return entry;
     }
 
-    /** Returns the number of connections so far, including the closed ones. */
-    public synchronized long accepted() {
-        return nextNumber;
-    }
-
     synchronized void remove(Entry entry) {
         entry.calls.set(EVICTED);
         regular.remove(entry);

@@ -274,9 +274,9 @@ public final class MemberServer implements AutoCloseable {
         return snapshotLost ? store.describeSetAside() : null;
     }
 
-    /** Returns a count that each applied entry, read and client connection raises. Any thread. */
+    /** Returns a count that each applied entry and each read of a client raises. Any thread. */
     public long operations() {
-        return node.status().lastApplied() + services.unloggedOperations();
+        return node.status().lastApplied() + services.startedReads();
     }
 
     public Replica replica() {

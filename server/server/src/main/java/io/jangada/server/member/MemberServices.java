@@ -90,9 +90,6 @@ final class MemberServices implements AutoCloseable {
     private static final long READY_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long NOT_READY_LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A new connection costs at least as much as this many reads. */
-    private static final int READS_PER_CONNECTION = 10;
-
     /** Must not contain the ready line. */
     private static final String NOT_READY = "not ready to serve clients yet: ";
 
@@ -378,10 +375,8 @@ final class MemberServices implements AutoCloseable {
         return read.join() instanceof ReadOutcome.Ready;
     }
 
-    /** Counts the work for clients that leaves no entry in the log, in reads. */
-    long unloggedOperations() {
-        return services.callCounter().startedCalls(KVGrpc.getRangeMethod())
-                + READS_PER_CONNECTION * frontend.acceptedConnections();
+    long startedReads() {
+        return services.callCounter().startedCalls(KVGrpc.getRangeMethod());
     }
 
     List<InetSocketAddress> addresses() {

@@ -16,7 +16,6 @@ import io.jangada.server.config.Flags;
 import io.jangada.server.config.StartupException;
 import io.jangada.server.datadir.ConfigLoader;
 import io.jangada.server.support.TestMember;
-import io.jangada.server.warmup.WarmUp;
 import io.jangada.testing.Await;
 import io.jangada.testing.FreePorts;
 import io.jangada.testing.frontend.OnBothTlsProviders;
@@ -189,17 +188,6 @@ final class TlsTest extends OnBothTlsProviders {
         assertThatThrownBy(() -> start().close())
                 .isInstanceOf(StartupException.class)
                 .hasMessage("-Djangada.tlsProvider must be auto or jdk, was \"boringssl\"");
-    }
-
-    @Test
-    void countsAConnectionAsLoadThatEndsTheWarmUp() throws Exception {
-        try (TestMember member = start()) {
-            long loaded = member.operations() + WarmUp.REAL_OPERATIONS_MAX;
-            for (int i = 0; i < 10; i++) {
-                new Socket(member.address().getAddress(), member.address().getPort()).close();
-            }
-            Await.until(() -> member.operations() >= loaded);
-        }
     }
 
     private static void assertDenied(org.assertj.core.api.ThrowableAssert.ThrowingCallable call) {
