@@ -67,7 +67,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- As Main sets it. The JDK reads it once, and ClientCostTest depends on it. -->
+            <!-- As Main sets them. The JDK reads them early, and ClientCostTest depends on them. -->
+            <jdk.tls.server.enableSessionTicketExtension>false</jdk.tls.server.enableSessionTicketExtension>
             <jdk.tls.server.newSessionTicketCount>0</jdk.tls.server.newSessionTicketCount>
           </systemPropertyVariables>
         </configuration>

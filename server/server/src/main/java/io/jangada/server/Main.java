@@ -51,6 +51,8 @@ public final class Main {
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
         // A TLS 1.3 ticket would expire in a second, but stay on the heap with its connection.
         System.setProperty("jdk.tls.server.newSessionTicketCount", "0");
+        // The JDK would still promise a ticket with TLS 1.2, and OpenSSL's clients insist on it.
+        System.setProperty("jdk.tls.server.enableSessionTicketExtension", "false");
     }
 
     private static int serve(List<String> flags) throws InterruptedException {

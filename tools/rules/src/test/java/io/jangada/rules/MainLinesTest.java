@@ -18,7 +18,7 @@ import java.util.List;
  */
 final class MainLinesTest {
     @ParameterizedTest
-    @CsvSource({"library, 128136", "server, 128764", "tools, 46664", "examples, 1034"})
+    @CsvSource({"library, 128136", "server, 128766", "tools, 46664", "examples, 1034"})
     void folderStaysWithinItsCeiling(String folder, long ceiling) {
         long lines = countMainLines(ProjectModule.root().resolve(folder));
 
