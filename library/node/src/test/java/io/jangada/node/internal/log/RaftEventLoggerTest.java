@@ -120,7 +120,8 @@ final class RaftEventLoggerTest {
         awaitLine("INFO n2 \\(2\\) is fetching the snapshot at index 5 offered by n1 .*");
         awaitLine("INFO n2 \\(2\\) installed a snapshot at index 5 in term T");
         first.changeMembers(first.members(), first.members().without(TWO)).join();
-        awaitLine("INFO n1 \\(1\\) compacted its Raft log up to index 9 in term T");
+        propose(first);
+        awaitLine("INFO n1 \\(1\\) compacted its Raft log up to index 10 in term T");
         second.close();
         first.close();
         String change = "INFO n1 (1) saw a membership change in term T: ";
@@ -136,7 +137,7 @@ final class RaftEventLoggerTest {
         again.close();
         assertThat(lines)
                 .contains(
-                        "INFO n1 (1) recovered term T, snapshot index 9 and last log index 9;"
+                        "INFO n1 (1) recovered term T, snapshot index 10 and last log index 10;"
                                 + " voters: n1 (1)")
                 .noneMatch(line -> line.contains("membership") || line.contains("installed"));
     }
