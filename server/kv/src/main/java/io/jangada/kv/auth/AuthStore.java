@@ -195,7 +195,7 @@ public final class AuthStore {
         return allowed == null ? List.of(keyRange) : allowed.toRead.partsOf(keyRange);
     }
 
-    /** A caller who is not authenticated has no ranges, and is refused if it needs one. */
+    /** An unauthenticated client has no ranges, so any request that needs one is refused. */
     @Nullable Refusal check(Caller caller, Predicate<PermittedRanges> permits) {
         IndexedState now = current;
         Refusal refusal = checkCaller(now, caller);
